@@ -61,7 +61,7 @@ export async function stored(lab: Lab): Promise<void> {
         compareArrived(target, item.entries),
       );
       if (compared === 0 || differences.length > 0)
-        throw new Error(`not restored: ${differences.join('; ')}`);
+        throw new Error(`not restored: ${differences.map(({ listed }) => listed.path).join('; ')}`);
     },
     async (turn) => {
       turn.defer('what was restored', empty);

@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import { z } from 'zod';
 import type { ServiceVolume } from '../lab/containers/volume.ts';
 import type { Counted } from '../model/contents.ts';
+import type { Finding } from '../model/finding.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { FindBackups } from './find-backups.ts';
 import type { DrillError } from '../support/errors.ts';
@@ -65,8 +66,10 @@ export interface Loaded {
   /** What is in the database right after the load, before any application writes to it. */
   readonly counted: Counted;
   readonly warnings: readonly string[];
+  /** Those of the warnings that have a code of their own. */
+  readonly codedWarnings?: readonly Finding[];
   /** Why it does not prove that the user's own server takes the dump. */
-  readonly unproven?: string | undefined;
+  readonly unproven?: Finding | undefined;
   /** Why the drill could not count what it brought: its numbers are 0 then. */
   readonly uncounted?: string;
   /** Whether it has roles, and none with a password. */

@@ -93,7 +93,7 @@ async function compare(source: StoreSource, byHand: string, root: string): Promi
     const isComparable = (line: string): boolean => !('restic' in source && !byTool && line.includes('fifo'));
     const linesOf = (text: string): string[] => text.split('\n').filter(isComparable);
     const { differences } = await compareListing(Readable.from([listed.stdout]), item.entries);
-    expect(differences.filter(isComparable)).toEqual([]);
+    expect(differences.filter(({ listed: { path } }) => isComparable(path))).toEqual([]);
     expect(linesOf(await describeTree(volume))).toEqual(linesOf(await describeTree(join(byHand, 'data'))));
   }
   for (const dump of ['shop.sql', 'latest.sql'])

@@ -174,7 +174,7 @@ describe('restic', needs('restic'), () => {
     expect(await differences()).toEqual([]);
     expect(item.tarLacks).toContain('named pipes');
     await rm(at('out/spool/a'));
-    expect(await differences()).toEqual(['spool/a: is missing']);
+    expect(await differences()).toMatchObject([{ listed: { path: 'spool/a' }, restored: undefined }]);
   });
 
   test('with a damaged pack is advised to be checked', async () => {

@@ -6,6 +6,7 @@ import { openDump } from '../../databases/common/dump-format.ts';
 import { outputOrThrow } from '../../lab/containers/sidecar.ts';
 import { runAsRoot, type Volume } from '../../lab/containers/volume.ts';
 import type { Counted } from '../../model/contents.ts';
+import type { Finding } from '../../model/finding.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import type { Packed, RunRestore, StoredEntry, StoredItem } from '../../sources/store.ts';
 import { linesOf } from '../../sources/tool.ts';
@@ -19,6 +20,7 @@ import { iterate } from '../../support/backports/backports.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
 import { askOwn } from '../../support/own-question.ts';
 import { fillInContainer } from './tool-in-container.ts';
+import { type Attributes, found } from './wording/files.ts';
 
 /**
  * Creates a volume, or a directory of the node, for the data of these services. The volume is always a local one: the lab can't reach
@@ -75,9 +77,16 @@ async function unpack(
   outputOrThrow('tar', volume.node, 'not-unpacked', await runAsRoot(volume, '/volume', argv, { input: tar }));
 }
 
+/** An entry that did not arrive as the store lists it. */
+export interface Mismatch {
+  readonly listed: StoredEntry;
+  /** Undefined if it is missing. */
+  readonly restored: StoredEntry | undefined;
+}
+
 export interface Arrived {
   readonly compared: number;
-  readonly differences: readonly string[];
+  readonly differences: readonly Mismatch[];
   /** Set for a tar, whose entries the store does not list: they were counted, and not compared. */
   readonly isUnlisted?: true;
   /** What is there now. */
@@ -109,14 +118,38 @@ function readEntry(line: string): StoredEntry {
 
 /** Names that are no text are written in several ways. */
 const nameOf = ({ path }: StoredEntry): string => path.replaceAll(/[?\x80-\uffff]+/g, '?');
-const describe = ({ type, bytes, uid, gid, mode }: StoredEntry): string =>
-  `${type === 'file' ? `${bytes} bytes` : type} (owner ${uid}:${gid}${type === 'symlink' ? '' : `, mode ${mode.toString(8)}`})`;
 
-function describeDifference(listed: StoredEntry, found: StoredEntry | undefined): string {
-  if (!found) return `${listed.path}: is missing`;
-  return describe({ ...listed, bytes: found.bytes }) === describe(found)
-    ? `the file "${listed.path}" has ${found.bytes} bytes after the restore, but the backup lists ${listed.bytes} bytes`
-    : `${listed.path}: the backup lists ${describe(listed)}, but the restore has ${describe(found)}`;
+const attributesOf = ({ type, bytes, uid, gid, mode }: StoredEntry): Attributes => ({
+  type: type === 'file' ? undefined : type,
+  bytes: type === 'file' ? bytes : undefined,
+  uid,
+  gid,
+  mode: type === 'symlink' ? undefined : mode.toString(8),
+});
+
+const keyOf = (entry: StoredEntry): string => Object.values(attributesOf(entry)).join();
+
+/** More than a result shows. A finding for each of a million missing files would take too much memory. */
+const MOST_FINDINGS = 100;
+
+/** Returns the findings for the first of them. @param subject name of the restore target */
+export const judgeMismatches = (subject: string, mismatches: readonly Mismatch[]): Finding[] =>
+  mismatches.slice(0, MOST_FINDINGS).map((one) => judgeMismatch(subject, one));
+
+function judgeMismatch(subject: string, { listed, restored }: Mismatch): Finding {
+  const file = { subject, path: listed.path };
+  if (!restored) return found('restored-file-missing', file);
+  if (keyOf({ ...listed, bytes: restored.bytes }) === keyOf(restored))
+    return found('restored-file-size-differs', {
+      ...file,
+      listedBytes: listed.bytes,
+      restoredBytes: restored.bytes,
+    });
+  return found('restored-file-attributes-differ', {
+    ...file,
+    listed: attributesOf(listed),
+    restored: attributesOf(restored),
+  });
 }
 
 /** Compares size, owner and mode of each entry with what the store lists. */
@@ -137,7 +170,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
   const expected = new Map<number, number>();
   /** Returns how many entries with this number are expected then: several may have the same. */
   const count = (entry: StoredEntry, change: 1 | -1): number => {
-    const number = crc32(`${nameOf(entry)}\0${describe(entry)}`);
+    const number = crc32(`${nameOf(entry)}\0${keyOf(entry)}`);
     const left = (expected.get(number) ?? 0) + change;
     if (left === 0) expected.delete(number);
     else expected.set(number, left);
@@ -151,19 +184,19 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
   const collector = topsCollector();
   let folders: readonly string[] | undefined;
   for await (const line of linesOf(listing, 'utf8', '\0')) {
-    const found = readEntry(line);
-    counter.add(found);
-    collector.add(found);
-    if (found.type !== 'directory') folders = commonFolders(folders, found.path);
+    const entry = readEntry(line);
+    counter.add(entry);
+    collector.add(entry);
+    if (entry.type !== 'directory') folders = commonFolders(folders, entry.path);
     // The store has no list of what is in a tar: everything in it has arrived.
     if (!hasList) compared++;
-    else if (count(found, -1) < 0) others.set(nameOf(found), found);
+    else if (count(entry, -1) < 0) others.set(nameOf(entry), entry);
   }
   const missing = iterate(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
   // Pipes, sockets and devices have no data, and restic leaves them out of its tars.
   const differences = missing
     .filter(({ type }) => type !== 'other')
-    .map((entry) => describeDifference(entry, others.get(nameOf(entry))));
+    .map((listed) => ({ listed, restored: others.get(nameOf(listed)) }));
   return {
     compared,
     ...(!hasList && { isUnlisted: true }),

@@ -6,6 +6,7 @@ import { type Dump, openDump } from '../../databases/common/dump-format.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
 import type { DumpFromStore, InVolume } from '../../databases/dumps.ts';
 import { isWithoutServer, sqlServerOf } from '../../databases/recognise.ts';
+import type { Finding } from '../../model/finding.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { DrillError, reworded } from '../../support/errors.ts';
@@ -20,6 +21,7 @@ import type { StoredTarget } from '../locate/find-stored.ts';
 import { findLockedOut } from './sign-in.ts';
 import { unpackCommand } from './unpack.ts';
 import { describeUnasked, unasked } from '../../support/own-question.ts';
+import { found } from './wording/dumps.ts';
 
 /** Reads its first bytes. @throws DrillError as `openPackedDump` */
 export const openStoredDump = async (item: Pick<StoredItem, 'open' | 'decrypt' | 'path'>): Promise<Dump> =>
@@ -48,9 +50,25 @@ export async function loadDump(
   );
   const flaws = target.isFurther ? {} : await findLockedOut(session, target, hasLostPasswords).catch(unasked);
   if (flaws instanceof DrillError)
-    return { ...loaded, warnings: [...loaded.warnings, inUsersWords(describeUnasked(flaws), [service])] };
+    return withWarning(
+      loaded,
+      found('database-logins-not-tested', { error: inUsersWords(describeUnasked(flaws), [service]) }),
+    );
   return { ...loaded, counted: { ...loaded.counted, flaws: { ...loaded.counted.flaws, ...flaws } } };
 }
+
+const withWarning = (loaded: Loaded, warning: Finding): Loaded => ({
+  ...loaded,
+  warnings: [...loaded.warnings, warning.text],
+  codedWarnings: [...(loaded.codedWarnings ?? []), warning],
+});
+
+/** Returns each warning as a finding. Those of the database's own loader share one code. */
+export const warningsOf = ({ warnings, codedWarnings = [] }: Loaded): Finding[] =>
+  warnings.map(
+    (warning) =>
+      codedWarnings.find(({ text }) => text === warning) ?? found('dump-load-warning', { warning }),
+  );
 
 /** @throws the error, or its cause if the dump creates no table */
 async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never> {
@@ -75,12 +93,10 @@ async function judged(
 ): Promise<Loaded> {
   const { replaced, unproven, explain } = judgeOf(service.image, swarm.lab.images, head);
   try {
-    const loaded = await load();
-    const other =
-      replaced === undefined || unproven !== undefined
-        ? []
-        : [`loading the dump was tested only with ${replaced}`];
-    return { ...loaded, warnings: [...loaded.warnings, ...other], unproven };
+    const loaded = { ...(await load()), unproven };
+    return replaced === undefined || unproven !== undefined
+      ? loaded
+      : withWarning(loaded, found('dump-loaded-into-substitute', replaced));
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
     throw reworded(
@@ -98,8 +114,8 @@ export async function createsTables(item: Pick<StoredItem, 'open' | 'decrypt' | 
   let before = '';
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     const text = before + chunk.toString('latin1');
-    const [found] = FIRST.exec(text) ?? [];
-    if (found !== undefined) return found.startsWith('CREATE');
+    const [first] = FIRST.exec(text) ?? [];
+    if (first !== undefined) return first.startsWith('CREATE');
     before = text.slice(-10_000);
   }
   return false;

@@ -5,6 +5,7 @@ import { isSubstituted, standInFor } from '../../lab/named/stand-ins.ts';
 import type { ImageFact } from '../../lab/lab.ts';
 import { type DrillError, labFailure } from '../../support/errors.ts';
 import { databaseOfKind, kindOfImage } from '../../databases/recognise.ts';
+import { found } from './wording/dumps.ts';
 
 /** What servers and clients say of a dump that a later version wrote, or one with modules, extensions and locales. */
 const NEEDS_OTHER =
@@ -16,16 +17,16 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
   const { software } = standInFor(name) ?? {};
   if (software === undefined || !isSubstituted(image, images))
     return { replaced: undefined, unproven: undefined, explain: (error: DrillError) => error };
-  const replaced = `a locally built substitute (${software}), because the image ${image} could not be pulled`;
-  const [written] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);
+  const replaced = { image, software };
+  const [written = ''] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);
   const numbers = databaseOfKind(kindOfImage(image))?.dumps?.versionNumbers ?? 2;
-  const isNewerThan = (other: string): boolean => isLater(written ?? '', other, numbers);
+  const isNewerThan = (other: string): boolean => isLater(written, other, numbers);
   return {
-    /** What runs in place of the image, in words; undefined if the lab has the image. */
+    /** What runs in place of the image; undefined if the lab has the image. */
     replaced,
     /** Why a load without an error does not prove that the user's server takes the dump. */
     unproven: isNewerThan(name.tag)
-      ? `the dump is from version ${written}, so ${image} may be unable to load it: the lab used ${replaced}`
+      ? found('dump-newer-than-image', { ...replaced, dumpVersion: written })
       : undefined,
     /** Returns an error of the lab for a refusal that is due to the other version. */
     explain: (error: DrillError): DrillError =>

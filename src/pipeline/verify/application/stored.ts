@@ -2,7 +2,7 @@
 import { EMBEDDED_DATABASES } from '../../../databases/all.ts';
 import { once } from '../../../support/once.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
-import { describeAbsent } from '../expect/in-parts.ts';
+import { describeAbsent } from '../expect/wording/advice.ts';
 import { describeMissing } from '../../locate/origins/missing-entries.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import type { DatabaseFile, RestoredApplication } from './application.ts';

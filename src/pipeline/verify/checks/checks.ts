@@ -1,25 +1,45 @@
 // The checks of a drill of a stored backup: is it recent, has everything arrived, can the stack be used.
 import { isSubstituted } from '../../../lab/named/stand-ins.ts';
-import { advised, withCause } from '../../../model/advised-text.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
 import type { Check, Observation } from '../../../model/check.ts';
+import { type Finding, joinMessages } from '../../../model/finding.ts';
+import { observed, unproven } from '../../../model/observation.ts';
 import { NEWEST_FILE } from '../../../sources/age.ts';
-import { formatAge, formatSeconds } from '../../../support/clock.ts';
-import { count } from '../../../support/count.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';
-import { describeAbsent } from '../expect/in-parts.ts';
-import { adviseExpectation } from '../expect/proposal.ts';
-import type { Question, Reply } from '../expect/question.ts';
+import { proposeLine } from '../expect/proposal.ts';
 import { describeMissing } from '../../locate/origins/missing-entries.ts';
-import type { Arrived } from '../../restore/files.ts';
+import { type Arrived, judgeMismatches } from '../../restore/files.ts';
+import { warningsOf } from '../../restore/load-dumps.ts';
 import type { RestoredEntry } from '../../restore/restored-data.ts';
-import { findBreaking, USE_COMPOSE } from '../../../project/compose/swarm-changes.ts';
+import { findBreaking } from '../../../project/compose/swarm-changes.ts';
 import { unlessEmptyInProduction } from './empty-in-production.ts';
 import { provenByManifest } from './matches-production.ts';
 import { mayExplain } from './may-explain.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
+import {
+  ABOUT_AGE,
+  aboutDump,
+  aboutFiles,
+  aboutTool,
+  aboutWarnings,
+  describeLoaded,
+  describeMatching,
+  describeOldest,
+  describeToolRun,
+  describeUnpacked,
+  found as foundInRestore,
+  NO_WARNING,
+} from './wording/arrival.ts';
+import {
+  ABOUT_EXPECTATION,
+  ABOUT_NO_EXPECTATION,
+  describeOutcome,
+  describeWrongAnswer,
+  found as foundInAnswer,
+  type Outcome,
+} from './wording/expectations.ts';
 
 export function checksOfRestore(restored: RestoredStacks, { hidesFileNames }: Naming = {}): Check[] {
   const { drill, found, data } = restored;
@@ -46,8 +66,7 @@ function allHasArrived([name, entry]: Named, restored: RestoredStacks, naming: N
   const check = recorded({
     kind: 'files-arrived',
     subject: name,
-    name: `${name}: ${entry.isUnlisted ? 'the archive is unpacked' : 'every file in the backup was restored'}`,
-    doesNotProve: 'that production had nothing else: the backup is not compared with it',
+    ...aboutFiles(name, entry),
     covers: ['volume contents'],
     observation: observeArrival(name, entry, naming),
   });
@@ -65,59 +84,60 @@ function observeArrival(
   { hidesFileNames }: Naming,
 ): Observation {
   if (compared === 0)
-    return { compared: 1, differences: [`${name}: the backup has no files for this restore target`] };
+    return observed({ compared: 1, differences: [foundInRestore('backup-has-no-files', { subject: name })] });
   const { length: mismatched } = differences;
-  if (hidesFileNames && mismatched > 0)
-    return {
-      compared,
-      mismatched,
-      differences: [`${name}: ${mismatched} of ${compared} files do not match the backup's listing`],
-    };
-  if (!isUnlisted)
-    return {
-      compared,
-      differences: differences.map((difference) => `${name}: ${difference}`),
-      ...(mismatched === 0 && { detail: `${compared} files and directories match the backup's listing` }),
-    };
-  const detail = `${count(compared, 'entry', 'entries')}, without an error`;
-  return { compared: 1, differences: [], detail };
+  if (mismatched === 0)
+    return isUnlisted
+      ? observed({ compared: 1, differences: [], detail: describeUnpacked(compared) })
+      : observed({ compared, differences: [], detail: describeMatching(compared) });
+  const faults = hidesFileNames
+    ? [
+        foundInRestore('restored-files-differ', {
+          subject: name,
+          differingFiles: mismatched,
+          files: compared,
+        }),
+      ]
+    : judgeMismatches(name, differences);
+  return observed({ compared, mismatched, differences: faults });
 }
 
 function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
   if (entry.kind !== 'dump') return [];
-  const { tables, rows, uncounted, unproven = uncounted } = entry;
+  const { tables, rows, uncounted } = entry;
+  const doubt =
+    entry.unproven ??
+    (uncounted === undefined ? undefined : foundInRestore('dump-not-counted', { error: uncounted }));
   const check = recorded({
     kind: 'dump-loaded',
     subject: name,
-    name: `${name}: the dump restores the data`,
-    doesNotProve: 'that the dump has all that production had: it is not compared with it',
+    ...aboutDump(name),
     covers: ['database rows', 'database roles'],
     observation:
-      unproven !== undefined && (rows > 0 || uncounted !== undefined)
-        ? { unproven }
-        : {
+      doubt && (rows > 0 || uncounted !== undefined)
+        ? unproven(doubt)
+        : observed({
             compared: tables,
-            differences: rows > 0 ? [] : [`${name}: the dump has ${count(tables, 'table')}, but no rows`],
-            detail: `${rows > 0 ? '' : 'the dump has '}${count(tables, 'table')} with ${count(rows, 'row')}`,
-          },
+            differences: rows > 0 ? [] : [foundInRestore('dump-has-no-rows', { subject: name, tables })],
+            detail: describeLoaded(tables, rows),
+          }),
   });
   return [mayBeEmpty(check, restored, name)];
 }
 
 function dumpLoadsWithoutWarning([name, entry]: Named): Check[] {
   if (entry.kind !== 'dump') return [];
-  const { warnings } = entry;
+  const warnings = warningsOf(entry);
   const check = recorded({
     kind: 'dump-without-warning',
     subject: name,
-    name: `${name}: the dump loads without a warning`,
+    ...aboutWarnings(name),
     required: false,
-    doesNotProve: 'that each value is as production had it',
     covers: [],
     observation:
       warnings.length > 0
-        ? { unproven: warnings.join('; ') }
-        : { compared: 1, differences: [], detail: 'no warning' },
+        ? unproven(warnings)
+        : observed({ compared: 1, differences: [], detail: NO_WARNING }),
   });
   return [check];
 }
@@ -128,14 +148,9 @@ function toolHasRestored([name, entry]: Named): Check[] {
   const check = recorded({
     kind: 'tool-restored',
     subject: name,
-    name: `${name}: the restore tool succeeded`,
-    doesNotProve: 'that any data was restored: a tool may restore nothing, and still succeed',
+    ...aboutTool(name),
     covers: [],
-    observation: {
-      compared: 1,
-      differences: [],
-      detail: `${program} ended without an error after ${formatSeconds(seconds)}`,
-    },
+    observation: observed({ compared: 1, differences: [], detail: describeToolRun(program, seconds) }),
   });
   return [check];
 }
@@ -156,110 +171,112 @@ const recorded = ({ observation, ...rest }: Recorded): Check => ({
 
 function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Check {
   const now = Date.now();
-  const files = [
-    ...stored.map(({ target, item }) => ({
-      name: target.name,
-      path: item.path,
-      at: item.changedAt,
-      by: item.datedBy === NEWEST_FILE ? ` (judging by ${NEWEST_FILE})` : '',
-    })),
-    ...(swarm
-      ? [{ name: 'swarm', path: swarm.item.path, at: new Date(swarm.manifest.createdAt), by: '' }]
-      : []),
-  ];
-  const differences = files.flatMap(({ name, path, at, by }) => {
-    const age = (now - Number(at)) / 1000;
-    return age <= rpo
-      ? []
-      : [`${name}: ${path} is ${formatSeconds(age)} old${by}, but the RPO is ${formatAge(rpo)}`];
-  });
-  const oldest = Math.max(0, ...files.map(({ at }) => (now - Number(at)) / 1000));
+  const ageOf = (at: Date): number => (now - Number(at)) / 1000;
+  const files = stored.map(({ target, item }) => ({
+    subject: target.name,
+    path: item.path,
+    ageSeconds: ageOf(item.changedAt),
+    isDatedByNewestFile: item.datedBy === NEWEST_FILE,
+  }));
+  if (swarm) {
+    const ageSeconds = ageOf(new Date(swarm.manifest.createdAt));
+    files.push({ subject: 'swarm', path: swarm.item.path, ageSeconds, isDatedByNewestFile: false });
+  }
+  const differences = files.flatMap((file) =>
+    file.ageSeconds <= rpo ? [] : [foundInRestore('backup-too-old', { ...file, rpoSeconds: rpo })],
+  );
+  const oldest = Math.max(0, ...files.map(({ ageSeconds }) => ageSeconds));
   return recorded({
     kind: 'backup-recent',
-    name: 'the backup is recent',
-    doesNotProve: 'that it was taken on time every night',
+    ...ABOUT_AGE,
     covers: [],
-    observation: {
+    observation: observed({
       compared: files.length,
       differences,
       excluded: stored.flatMap(({ item }) => item.doubts.map((what) => ({ what, count: 1 }))),
-      detail:
-        differences.join('; ') ||
-        `the oldest part is ${formatSeconds(oldest)} old, and the RPO is ${formatAge(rpo)}`,
-    },
+      detail: differences.length > 0 ? joinMessages(differences) : describeOldest(oldest, rpo),
+    }),
   });
 }
 
-function answersAsExpected({ question, reply }: Answered, { session, targets }: RestoredStacks): Check {
-  // Another version of a database may not start with the user's files: that says nothing about the backup.
-  const replaced =
-    reply.missing === 'service' &&
-    servicesOf(session)
-      .filter(({ fullName }) => question.services.some((one) => one.fullName === fullName))
-      .find(({ image }) => isSubstituted(image, session.swarm.lab.images));
-  const detail = describeReply(question, reply, session.stacks);
-  // Why a service does not run is the whole reason, whatever it was asked.
-  const difference =
-    reply.missing === 'service' ? detail : `failed expectation: ${question.claim}; ${detail}`;
-  const { missingEntries = [] } = session;
-  const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
-  const asked = question.services.map(({ fullName }) => fullName);
-  // A page that is not found, or a wrong number, is about the data.
-  const isBroken = !reply.holds && (reply.missing !== undefined || reply.isServerError === true);
-  const change = isBroken && findBreaking(session.stacks, asked);
-  const seen = reply.missing === 'service' ? detail : reply.found;
-  const [unproven] = [
-    reply.unasked !== undefined && `${seen}; ${reply.unasked}`,
-    change && advised(withCause(seen, change.reason), USE_COMPOSE),
-    replaced && blameSubstitute(seen, replaced.image),
-    mayLack && `${seen}; ${describeMissing(missingEntries)}`,
-    !reply.holds && question.mayNeed && `${seen}; ${describeAbsent(question.mayNeed)}`,
-  ].filter((one) => typeof one === 'string');
+function answersAsExpected(answer: Answered, restored: RestoredStacks): Check {
+  const { name, claim } = answer.question;
+  const outcome = outcomeOf(answer, restored.session);
+  const doubt = findDoubt(answer, outcome, restored);
   return recorded({
     kind: 'expectation',
-    subject: question.name,
-    name: question.name,
-    claim: question.claim,
-    doesNotProve: 'anything that the expectation does not ask',
+    subject: name,
+    name,
+    claim,
+    ...ABOUT_EXPECTATION,
     covers: [],
-    observation:
-      unproven === undefined
-        ? { compared: 1, differences: reply.holds ? [] : [difference], detail }
-        : { unproven },
+    observation: doubt ? unproven(doubt) : judgeAnswer(answer, outcome),
   });
 }
 
-const blameSubstitute = (finding: string, image: string): string =>
-  advised(
-    withCause(finding, `the service ran a substitute image, because ${image} could not be pulled`),
-    `Make the image ${image} available on this machine, and run the drill again. If the error remains with that image, look for missing or damaged data in the backup`,
-  );
-
-/** If the question asks several services, the error that follows names the one that is not ready. */
-function describeNotReady({ services: [service, ...others] }: Question, stacks: Session['stacks']): string {
-  return `${service && others.length === 0 ? `service "${nameOf(service, stacks)}"` : 'a service'} is not ready`;
+function outcomeOf({ question, reply }: Answered, { stacks }: Session): Outcome {
+  const isServiceDown = reply.missing === 'service';
+  const [service, ...others] = question.services;
+  const subject = isServiceDown && service && others.length === 0 ? nameOf(service, stacks) : undefined;
+  return { subject, isServiceDown, result: reply.found };
 }
 
-function describeReply(
-  question: Question,
-  { holds, found, missing }: Reply,
-  stacks: Session['stacks'],
-): string {
-  if (missing === 'service') return `${describeNotReady(question, stacks)}: ${found}`;
-  return holds || missing !== undefined ? found : `got ${found}`;
+/** Returns the first reason why the reply may say nothing about the backup. */
+function findDoubt(
+  { question, reply }: Answered,
+  outcome: Outcome,
+  { session, targets }: RestoredStacks,
+): Finding | undefined {
+  if (reply.unasked !== undefined)
+    return foundInAnswer('expectation-not-asked', { ...outcome, hint: reply.unasked });
+  if (reply.holds) return undefined;
+  const asked = question.services.map(({ fullName }) => fullName);
+  // A page that is not found, or a wrong number, is about the data.
+  const isBroken = reply.missing !== undefined || reply.isServerError === true;
+  const change = isBroken && findBreaking(session.stacks, asked);
+  if (change)
+    return foundInAnswer('expectation-may-need-compose', { ...outcome, swarmDifference: change.reason });
+  // Another version of a database may not start with the user's files.
+  const replaced =
+    outcome.isServiceDown &&
+    servicesOf(session)
+      .filter(({ fullName }) => asked.includes(fullName))
+      .find(({ image }) => isSubstituted(image, session.swarm.lab.images));
+  if (replaced) return foundInAnswer('expectation-may-need-image', { ...outcome, image: replaced.image });
+  const { missingEntries = [] } = session;
+  if (mayExplain(missingEntries, question, targets))
+    return foundInAnswer('expectation-may-need-restore-target', {
+      ...outcome,
+      missing: describeMissing(missingEntries),
+    });
+  return (
+    question.mayNeed &&
+    foundInAnswer('expectation-may-need-other-part', { ...outcome, targets: question.mayNeed })
+  );
+}
+
+function judgeAnswer({ question: { claim }, reply }: Answered, outcome: Outcome): Observation {
+  const { subject, isServiceDown, result } = outcome;
+  const failed = (fault: Finding, detail: string): Observation =>
+    observed({ compared: 1, differences: [fault], detail });
+  if (reply.holds) return observed({ compared: 1, differences: [], detail: result });
+  if (reply.missing === undefined)
+    return failed(foundInAnswer('expectation-not-met', { claim, result }), describeWrongAnswer(result));
+  // Why a service does not run is the whole reason, whatever it was asked.
+  const fault = isServiceDown
+    ? foundInAnswer('expectation-service-not-ready', { subject, error: result })
+    : foundInAnswer('expectation-not-answered', { claim, error: result });
+  return failed(fault, describeOutcome(outcome));
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({
   kind: 'something-expected',
-  name: 'the stack can be used',
+  ...ABOUT_NO_EXPECTATION,
   required: true,
-  doesNotProve: 'that a service can use its data: only an expectation tests that',
   covers: [],
   observe: async () =>
-    (await provenByManifest(restored)) ?? {
-      unproven: advised(
-        'the drill has no expectation that tests the restored application',
-        adviseExpectation(servicesOf(restored.session)),
-      ),
-    },
+    (await provenByManifest(restored)) ??
+    unproven(
+      foundInAnswer('drill-has-no-expectation', { proposal: proposeLine(servicesOf(restored.session)) }),
+    ),
 });

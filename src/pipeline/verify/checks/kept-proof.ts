@@ -13,6 +13,7 @@ import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/com
 import { type HostFile, listFiles } from '../../deploy/host-files.ts';
 import { readCommitted } from '../../../project/mounts/clone.ts';
 import type { RestoredStacks } from './restored.ts';
+import { describeKeptProof } from './wording/without-data.ts';
 
 const Proof = z.object({
   proof: z.literal(1),
@@ -62,19 +63,11 @@ export const isAmong = (name: string, holds: readonly string[]): boolean =>
   holds.some((stored) => isShownAs(name, stored));
 
 function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: string): string {
-  const test = 'note: as an extra test, your expectations were also run on empty volumes.';
-  const commit = `Commit ${relative(process.cwd(), file)}, which saves this result, so that later runs need not repeat the test`;
-  if (holds.length === 0) return `${test} All of them failed there, as they should. ${commit}`;
   // Two expectations look the same if they differ only in redacted text.
   const passed = answers.flatMap(({ question: { name, claim } }, index) =>
-    isAmong(name, holds) ? `  - entry ${index + 1} under \`expect\`: ${claim}` : [],
+    isAmong(name, holds) ? { entry: index + 1, claim } : [],
   );
-  return [
-    `${test} The following passed without any data:`,
-    ...passed,
-    '  Such an expectation proves nothing about the backup. That is fine if it only tests that a service is up. If it should test the data, make it stricter.',
-    `  ${commit}`,
-  ].join('\n');
+  return describeKeptProof(relative(process.cwd(), file), holds.length === 0 ? undefined : passed);
 }
 
 async function write(restored: RestoredStacks, drillFile: string, proof: Proof): Promise<void> {

@@ -3,8 +3,9 @@ import { shown, withoutTyped } from '../../../drill/shown-text.ts';
 import { retryUnstarted } from '../../../lab/engine/process.ts';
 import { type ContainerProcess, sendInput } from '../../../lab/engine/start-process.ts';
 import type { Observation } from '../../../model/check.ts';
+import { observed, unproven } from '../../../model/observation.ts';
 import { orTimedOut } from '../../../support/abort.ts';
-import { formatSeconds, minutes, type Seconds } from '../../../support/clock.ts';
+import { minutes, type Seconds } from '../../../support/clock.ts';
 import { DrillError, reasonOf, usage } from '../../../support/errors.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import { asSettings, typedCommand } from '../../../support/program/typed-command.ts';
@@ -18,6 +19,16 @@ import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { findService } from '../../../project/mounts/lookup.ts';
 import type { RestoredStacks } from './restored.ts';
 import type { MakeChecks } from './row.ts';
+import {
+  aboutTests,
+  describeFailure,
+  describeTimeout,
+  describeUnstarted,
+  found,
+  PASSED,
+  TESTS,
+  withLastLine,
+} from './wording/own-tests.ts';
 
 type Suite = NonNullable<BackupDrill['tests']>;
 
@@ -28,12 +39,11 @@ interface SuiteResult {
   readonly output: string;
 }
 
-const SUITE = 'your test suite (`tests` in the drill file)';
 const DEFAULT_TIMEOUT = minutes(10);
 /** For each of the two streams. */
 const KEPT = { lines: 24, characters: 65_536 };
 /** The exit codes of a command that is not executable or not found: a mistake in the drill, not in the backup. */
-const NOT_RUNNABLE: readonly (number | undefined)[] = [126, 127];
+const NOT_RUNNABLE: readonly number[] = [126, 127];
 
 export const ownTests: MakeChecks = (restored) => {
   const { tests } = restored.drill;
@@ -41,9 +51,8 @@ export const ownTests: MakeChecks = (restored) => {
   return [
     {
       kind: 'own-tests',
-      name: `tests in ${tests.in}: ${shown('command', lineOf(tests))}`,
+      ...aboutTests(tests.in, shown('command', lineOf(tests))),
       required: true,
-      doesNotProve: 'that the tests read the restored data: they may also pass without it',
       covers: [],
       observe: async () => judge(await runSuite(restored.asked, tests), tests, restored),
     },
@@ -104,16 +113,20 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => (drill.backup === undefined ? withoutArguments(line, tests) : line));
-  const withLastLine = (text: string): string =>
-    [text, ...lines.slice(-1).map((line) => (isLegible(line) ? line : '…'))].join('; last line of output: ');
-  if (exitCode === 0) return { compared: 1, differences: [], detail: withLastLine('the tests passed') };
-  const reason =
+  const [lastLine] = lines.slice(-1).map((line) => (isLegible(line) ? line : '…'));
+  if (exitCode === 0)
+    return observed({ compared: 1, differences: [], detail: withLastLine(PASSED, lastLine) });
+  if (exitCode !== undefined && NOT_RUNNABLE.includes(exitCode)) {
+    noteLastLines(TESTS, describeUnstarted(exitCode), output);
+    return unproven(found('own-tests-not-started', { exitCode, lastLine }));
+  }
+  const timeoutSeconds = tests.timeout ?? scaled(DEFAULT_TIMEOUT);
+  const [fault, reason] =
     exitCode === undefined
-      ? `${SUITE} timed out after ${formatSeconds(tests.timeout ?? scaled(DEFAULT_TIMEOUT))}`
-      : `${SUITE} ${NOT_RUNNABLE.includes(exitCode) ? 'could not start' : 'failed'} (exit code ${exitCode})`;
-  noteLastLines('the tests', reason, output);
-  if (NOT_RUNNABLE.includes(exitCode)) return { unproven: withLastLine(reason) };
-  return { compared: 1, differences: [[reason, ...lines].join('\n')], detail: withLastLine(reason) };
+      ? [found('own-tests-timed-out', { timeoutSeconds, output: lines }), describeTimeout(timeoutSeconds)]
+      : [found('own-tests-failed', { exitCode, output: lines }), describeFailure(exitCode)];
+  noteLastLines(TESTS, reason, output);
+  return observed({ compared: 1, differences: [fault], detail: withLastLine(reason, lastLine) });
 }
 
 /** A line in which most words are masked says nothing. */

@@ -1,20 +1,22 @@
 // Checks of a backup that is restored in parts: whether tonight's has arrived, and whether all of it would in time.
 import { effectiveRto } from '../../../drill/rto.ts';
 import type { Check, Observation } from '../../../model/check.ts';
+import { observed, unproven } from '../../../model/observation.ts';
 import type { PartFact } from '../../../model/part.ts';
-import { formatSeconds } from '../../../support/clock.ts';
 import { reportFact } from '../../../support/trace.ts';
 import { describePart } from '../../../drill/describe-part.ts';
 import { timeStartUp } from '../../restore/bring-part.ts';
+import { judgeMismatches } from '../../restore/files.ts';
 import type { RestoredStacks } from './restored.ts';
+import { ABOUT_WHOLE, aboutPart, describeInTime, found, OTHER_PARTS } from './wording/parts.ts';
 
 /** By so much, an estimate may be too long. */
 const TOLERANCE = 0.25;
 
 export function partsCameBack(restored: RestoredStacks): Check[] {
-  const { found, data, session, drill, answers } = restored;
+  const { data, session, drill, answers } = restored;
   const measured: { readonly fact: PartFact; readonly seconds: number }[] = [];
-  const checks = found.stored.flatMap((one): Check[] => {
+  const checks = restored.found.stored.flatMap((one): Check[] => {
     const { target, part } = one;
     const { name } = target;
     const entry = data.entries.get(name);
@@ -23,9 +25,8 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
     const check: Check = {
       kind: 'part-arrived',
       subject: name,
-      name: `${name}: the selected part was restored`,
+      ...aboutPart(name),
       required: true,
-      doesNotProve: 'that the other files can be restored: they have their turn in other drills',
       covers: ['volume contents'],
       async observe() {
         const hasArrived = differences.length === 0;
@@ -34,20 +35,16 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
           : part.failed());
         reportFact({ event: 'part', ...fact });
         measured.push({ fact, seconds: partSeconds });
-        return {
+        return observed({
           compared,
-          differences: differences.map((difference) => `${name}: ${difference}`),
+          mismatched: differences.length,
+          differences: judgeMismatches(name, differences),
           // The fact counts no file of a failed part, so that later drills restore them again.
           ...(hasArrived
             ? { detail: describePart(fact) }
             : { data: { name, unit: 'files', restored: part.files } }),
-          excluded: [
-            {
-              what: 'files that other drills restore in rotation',
-              count: fact.all.files - fact.restored.files,
-            },
-          ],
-        };
+          excluded: [{ what: OTHER_PARTS, count: fact.all.files - fact.restored.files }],
+        });
       },
     };
     return [check];
@@ -58,12 +55,11 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
     ...checks,
     {
       kind: 'whole-in-time',
-      name: 'a full restore would meet the RTO',
+      ...ABOUT_WHOLE,
       required: false,
-      doesNotProve: 'that it does: its time is estimated from those of the parts',
       covers: [],
       async observe() {
-        if (measured.length < checks.length) return { unproven: 'a part was not measured' };
+        if (measured.length < checks.length) return unproven(found('part-not-measured'));
         const tonight = restored.seconds + Math.max(0, ...answers.map(({ seconds }) => seconds));
         return judgeEstimate(measured, { tonight, rto });
       },
@@ -78,22 +74,20 @@ export function judgeEstimate(
 ): Observation {
   let whole = tonight;
   for (const { fact, seconds } of parts) {
-    if (!fact.estimate) return { unproven: 'a part was not restored' };
+    if (!fact.estimate) return unproven(found('part-not-restored'));
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
-  const estimate = `${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}`;
-  const text = `a full recovery would take ${estimate}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}`;
+  const estimate = { estimateSeconds: whole, isLowerBound, rtoSeconds: rto };
   if (whole > rto * (1 + TOLERANCE)) {
-    const full = whole > tonight * 1.05 ? estimate : 'at least as long';
-    const detail =
+    const fault =
       tonight > rto
-        ? `even this partial recovery missed the RTO of ${formatSeconds(rto)}, and a full one would take ${full}`
-        : text;
-    return { compared: 1, differences: [detail], detail };
+        ? found('partial-recovery-missed-rto', { ...estimate, isFullLonger: whole > tonight * 1.05 })
+        : found('full-recovery-would-miss-rto', estimate);
+    return observed({ compared: 1, differences: [fault], detail: fault });
   }
-  if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
+  if (whole > rto) return unproven(found('full-recovery-may-miss-rto', estimate));
   return isLowerBound
-    ? { unproven: `${text}: only a full restore of the tar archive shows how much longer` }
-    : { compared: 1, differences: [], detail: text };
+    ? unproven(found('full-recovery-time-unknown', estimate))
+    : observed({ compared: 1, differences: [], detail: describeInTime(estimate) });
 }

@@ -1,10 +1,10 @@
 // Checks that the drill proves something: a service has to answer what it can only know from the data. Started on empty volumes, the same stacks
 // must not meet the expectations.
-import { advised } from '../../../model/advised-text.ts';
-import { type Check, notChecked } from '../../../model/check.ts';
+import type { Check } from '../../../model/check.ts';
 import { EMPTY_VOLUMES_STEP } from '../../../model/empty-volumes-step.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { notChecked, observed, unproven } from '../../../model/observation.ts';
 import { minutes, seconds } from '../../../support/clock.ts';
-import { count } from '../../../support/count.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
@@ -12,11 +12,19 @@ import { nameOf } from '../../../project/compose/names.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { servicesOf } from '../../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
-import { adviseExpectation } from '../expect/proposal.ts';
+import { proposeLine } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
 import { isAmong, keepProof, readProof } from './kept-proof.ts';
 import { provenByManifest } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
+import {
+  ABOUT_NEEDS_DATA,
+  ABOUT_SERVICES_ASKED,
+  describeAsked,
+  describeProofs,
+  describeWorthless,
+  found,
+} from './wording/without-data.ts';
 
 /** A clear answer counts sooner than with data. An application that sets itself up for the first time must not seem to need its data. */
 const PATIENCE = {
@@ -41,26 +49,21 @@ export function needsData(
   return [
     {
       kind: 'needs-data',
-      name: 'the expectations depend on the restored data',
+      ...ABOUT_NEEDS_DATA,
       required: true,
-      doesNotProve:
-        'that the expectations notice partly missing data, or that a command queries its service rather than only reading files',
       covers: [],
       async observe() {
         // Before the volumes are emptied.
         const ofManifest = await provenByManifest(restored);
         worthless = await findWorthless(restored, drillFile, spare);
         const { length } = proofs();
-        if (length === 0) return ofManifest ?? { unproven: explainNoProof(restored, worthless) };
-        return {
+        if (length === 0) return ofManifest ?? unproven(explainNoProof(restored, worthless));
+        return observed({
           compared: length,
           differences: [],
-          detail: `${length} of ${answers.length} depend on a service with restored data`,
-          excluded: worthless.map((name) => ({
-            what: `${name} holds without any data`,
-            count: 1,
-          })),
-        };
+          detail: describeProofs(length, answers.length),
+          excluded: worthless.map((name) => ({ what: describeWorthless(name), count: 1 })),
+        });
       },
     },
     servicesAsked(restored, proofs),
@@ -70,25 +73,22 @@ export function needsData(
 /** Names services whose data came back, and which may ignore it: no expectation has asked them. */
 const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered[]): Check => ({
   kind: 'services-asked',
-  name: 'each non-SQL service with restored data has an expectation',
+  ...ABOUT_SERVICES_ASKED,
   required: false,
-  doesNotProve: 'that they can use all of it',
   covers: [],
   async observe() {
     const { session } = restored;
     const asked = proofs().flatMap(({ question }) => question.services.map(({ fullName }) => fullName));
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
-    if (others.length === 0)
-      return notChecked('does not apply, because all the restored files and dumps belong to SQL databases');
+    if (others.length === 0) return notChecked(found('only-sql-data-restored'));
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
-      return { compared: others.length, differences: [], detail: count(others.length, 'service') };
-    const names = silent.map((service) => nameOf(service, session.stacks)).join(', ');
-    const whose = silent.length === 1 ? 'its' : 'their';
-    const gap = `no expectation checks that the ${silent.length === 1 ? 'service' : 'services'} ${names} can read ${whose} data`;
+      return observed({ compared: others.length, differences: [], detail: describeAsked(others.length) });
+    const services = silent.map((service) => nameOf(service, session.stacks));
     // Where nothing was asked at all, the check before has the line for it.
-    return { unproven: proofs().length === 0 ? gap : advised(gap, adviseExpectation(silent)) };
+    const proposal = proofs().length === 0 ? undefined : proposeLine(silent);
+    return unproven(found('service-has-no-expectation', { services, proposal }));
   },
 });
 
@@ -101,29 +101,17 @@ function servicesWithData({ session, targets, runbook }: RestoredStacks): Servic
   return servicesOf(session).filter(({ fullName }) => names.includes(fullName));
 }
 
-function explainNoProof(restored: RestoredStacks, worthless: readonly string[]): string {
+function explainNoProof(restored: RestoredStacks, worthless: readonly string[]): Finding {
   const { answers, session } = restored;
   const withData = servicesWithData(restored);
-  const advice = adviseExpectation(withData.length > 0 ? withData : servicesOf(session));
-  if (worthless.length === answers.length) {
-    const all =
-      answers.length === 1
-        ? 'the only expectation of the drill also passes'
-        : `all ${answers.length} expectations also pass`;
-    return advised(
-      `${all} without any data, so nothing shows that the application can use the restored data`,
-      advice,
-    );
-  }
-  const reasons = answers.map(({ question: { name, claim } }) =>
-    worthless.includes(name)
-      ? `expectation "${claim}" also passes without any data`
-      : `expectation "${claim}" checks only that files exist`,
-  );
-  return advised(
-    `nothing shows that the application can use the restored data, because ${reasons.join(', and ')}`,
-    advice,
-  );
+  const proposal = proposeLine(withData.length > 0 ? withData : servicesOf(session));
+  if (worthless.length === answers.length)
+    return found('expectations-pass-without-data', { expectations: answers.length, proposal });
+  const expectations = answers.map(({ question: { name, claim } }) => ({
+    claim,
+    passesWithoutData: worthless.includes(name),
+  }));
+  return found('expectations-check-only-files', { expectations, proposal });
 }
 
 /** Returns the names of the expectations that are met tonight, and would be without any data. */

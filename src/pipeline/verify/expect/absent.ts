@@ -5,6 +5,7 @@ import { listStarted } from '../../deploy/containers.ts';
 import { findCrash } from '../../deploy/running.ts';
 import type { Answered } from './ask.ts';
 import type { Question } from './question.ts';
+import { REPLIES } from './wording/replies.ts';
 
 /**
  * @param known full names of all services of the drill
@@ -31,8 +32,8 @@ export async function findAbsent(
     const absent = question.services.find(({ fullName }) => started.get(fullName) !== true);
     if (!absent) return [];
     const found = started.has(absent.fullName)
-      ? ((await findCrash(swarm, [absent]))?.message ?? `${absent.name} has ended`)
-      : `the runbook has not started ${absent.name}`;
+      ? ((await findCrash(swarm, [absent]))?.message ?? REPLIES.ended(absent.name))
+      : REPLIES.notStarted(absent.name);
     return [{ question, reply: { holds: false, found, missing: 'service' }, seconds: 0 }];
   });
   return (await Promise.all(answers)).flat();

@@ -6,6 +6,7 @@ import { isLacking } from '../../locate/origins/find-origins.ts';
 import { findAbsent } from './absent.ts';
 import { type Answered, askAll, type Patience, sinceStart } from './ask.ts';
 import type { Question } from './question.ts';
+import { REPLIES } from './wording/replies.ts';
 
 interface AskOptions {
   /** As the drill file has it. */
@@ -48,6 +49,6 @@ export async function askRestored(
     recoveryLimit(started.rto),
     patienceWithData(session, started),
   );
-  const reply = { holds: false, found: 'the expectation was skipped', missing: 'service' } as const;
+  const reply = { holds: false, found: REPLIES.skipped, missing: 'service' } as const;
   return [...absent, ...answered, ...lacking.map((question) => ({ question, reply, seconds: 0 }))];
 }

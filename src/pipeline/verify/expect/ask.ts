@@ -1,6 +1,6 @@
 // Asks the questions until each is answered as expected, or clearly will not be: while a service starts, its answers may be wrong.
 import { type Deadline, describeOverdue, isAhead } from '../../../drill/rto.ts';
-import { formatSeconds, monotonic, type Seconds, seconds } from '../../../support/clock.ts';
+import { monotonic, type Seconds, seconds } from '../../../support/clock.ts';
 import { DrillError, reasonOf } from '../../../support/errors.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
@@ -18,6 +18,7 @@ import {
 import { inUsersWords } from '../../../project/compose/names.ts';
 import type { Question, Reply } from './question.ts';
 import { isUnasked } from '../../../support/own-question.ts';
+import { REPLIES } from './wording/replies.ts';
 
 /** How long it may last until it counts. */
 export interface Patience {
@@ -124,7 +125,7 @@ async function askUntilClear(
       crash = { found: error, since: now };
     if (crash && now - crash.since >= crashes)
       return { done: { holds: false, found: crash.found, missing: 'service' } as const };
-    const found = isSilent ? 'no answer' : reply.found;
+    const found = isSilent ? REPLIES.noAnswer : reply.found;
     if (wrong?.found !== found) wrong = { found, since: now };
     if (now - wrong.since >= limits[lasting]) {
       if (lasting !== 'silence') return { done: reply };
@@ -149,10 +150,9 @@ async function askUntilClear(
       const reply = noAnswer(error, missing);
       return isWaitTimeout(error) ? { ...reply, found: reply.found + describeOverdue(deadline) } : reply;
     }
-    const outcome = crash
-      ? `, but the service crashed: ${crash.found}`
-      : `; the last result was: ${last.found}${describeOverdue(deadline)}`;
-    const found = `retried for ${formatSeconds(limit)}${outcome}`;
+    const found = crash
+      ? REPLIES.crashedWhileRetrying(limit, crash.found)
+      : REPLIES.retried(limit, last.found) + describeOverdue(deadline);
     return { holds: false, found: inUsersWords(found, services), missing };
   }
 }

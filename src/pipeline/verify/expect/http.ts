@@ -9,6 +9,7 @@ import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { listListeners } from '../../deploy/listening.ts';
 import { readLives } from '../../deploy/lives.ts';
 import type { ContainerInspection } from '../../../lab/engine/api.ts';
+import { REPLIES } from './wording/replies.ts';
 
 /** A port of a service. */
 export interface Endpoint {
@@ -62,7 +63,8 @@ async function runNextTo(
   );
   if (ended.exitCode === 0) return ended.stdout;
   const reason =
-    lastLine(ended.stderr)?.replace(/^\w*(Error|Exception|timeout): (\[Errno -?\d+\] )?/, '') ?? 'no answer';
+    lastLine(ended.stderr)?.replace(/^\w*(Error|Exception|timeout): (\[Errno -?\d+\] )?/, '') ??
+    REPLIES.noAnswer;
   throw new DrillError(reason, { code: 'no-answer', blame: 'finding', node: node.name });
 }
 
@@ -108,7 +110,7 @@ export async function connectTo(swarm: Swarm, endpoint: Endpoint): Promise<void>
   const listeners = running ? await listListeners(running) : [];
   // The engine's proxy accepts connections also for a container that does not listen.
   if (!listeners.some((one) => one.port === own && !(published && one.isLocal)))
-    throw new DrillError(`nothing in ${service.name} listens on port ${own}`, {
+    throw new DrillError(REPLIES.notListening(service.name, own), {
       code: 'no-answer',
       blame: 'finding',
     });

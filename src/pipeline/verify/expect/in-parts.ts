@@ -5,9 +5,6 @@ import type { Expectation } from '../../../project/drill-file/definition.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import type { Question } from './question.ts';
 
-export const describeAbsent = (entries: readonly string[]): string =>
-  `this run restored only a part of ${entries.join(' and ')}, and the expectation may need a file outside that part. To restore that file in every run, list it under \`always\` in its restore target`;
-
 /** A database needs nothing but its own backup. Any other service may get its answer from one that has the files. */
 export function withAbsentFiles(
   question: Question,

@@ -43,27 +43,19 @@ export const proposeCount = (service: ServiceFacts, least?: number): Proposal =>
 export const mostTelling = (services: readonly ServiceFacts[]): ServiceFacts | undefined =>
   services.find(runsSql) ?? services.find((one) => addressOfPages(one) !== undefined) ?? services[0];
 
-const PLACEHOLDERS = {
-  'TODO-table': 'a table that always has rows',
-  'TODO-page': 'a page that shows some of the data',
-  'TODO-text': 'a text on that page',
-  'TODO-command':
-    'a command that makes the application read its data and print one number, such as its number of users',
+export type ProposedLine = {
+  /** To copy under `expect`. */
+  readonly line: string;
+  /** Set if the line names it. */
+  readonly service?: string;
 };
 
-/** Tells the user to add an expectation for one of these services. */
-export function adviseExpectation(services: readonly ServiceFacts[]): string {
+/** Proposes an expectation for one of these services; undefined if there is none. */
+export function proposeLine(services: readonly ServiceFacts[]): ProposedLine | undefined {
   const service = mostTelling(services);
-  if (!service) return 'Add an expectation under `expect:` in the drill file';
-  const line = yamlLine([proposeQuestion(service).value]);
-  const steps = Object.entries(PLACEHOLDERS)
-    .filter(([placeholder]) => line.includes(placeholder))
-    .map(([placeholder, value]) => `${placeholder} with ${value}`);
-  const rest =
-    steps.length > 0
-      ? `, and replace ${steps.join(', and ')}`
-      : `, to query the running service "${service.name}" for the number of its records`;
-  return `Add this line under \`expect:\` in the drill file${rest}: ${line}`;
+  if (!service) return undefined;
+  const { value } = proposeQuestion(service);
+  return { line: yamlLine([value]), ...('in' in value && { service: service.name }) };
 }
 
 /** Of the container: ssh, mail, directories, databases, queues. */

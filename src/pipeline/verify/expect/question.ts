@@ -1,9 +1,8 @@
 // What an expectation asks of the restored stack, and how values are compared.
-import { shown } from '../../../drill/shown-text.ts';
 import type { StoredFile } from '../../../sources/store.ts';
-import { formatAge } from '../../../support/clock.ts';
 import type { Expectation } from '../../../project/drill-file/definition.ts';
 import type { RunningService } from '../../deploy/running.ts';
+import { REPLIES } from './wording/replies.ts';
 
 export interface Question {
   /** `select count(*) from orders: at least 20000`. */
@@ -37,7 +36,7 @@ export interface Reply {
   readonly allowsNothing?: true;
 }
 
-type Bounds = Partial<
+export type Bounds = Partial<
   Pick<Extract<Expectation, { sql: string }>, 'at-least' | 'at-most' | 'equals' | 'not-older-than'>
 >;
 
@@ -48,19 +47,6 @@ export interface Measured {
   readonly listed?: ReadonlyMap<string, Iterable<StoredFile>>;
   /** Directory of the drill file, where files and commands of `headers` are. Default: the working directory. */
   readonly base?: string | undefined;
-}
-
-/** Returns what is expected, in words. */
-export function describeBounds(bounds: Bounds): string {
-  const { 'at-least': least, 'at-most': most, equals, 'not-older-than': age } = bounds;
-  return [
-    ...(least === undefined ? [] : [`at least ${least}`]),
-    ...(most === undefined ? [] : [`at most ${most}`]),
-    ...(equals === undefined
-      ? []
-      : [`equal to ${typeof equals === 'number' ? equals : shown('value', equals)}`]),
-    ...(age === undefined ? [] : [`not older than ${formatAge(age)}`]),
-  ].join(', ');
 }
 
 /**
@@ -76,24 +62,22 @@ export function allowsZero(bounds: Bounds, found: string): boolean {
 
 /** Compares one value. Without a bound, any value will do. @param value null for none */
 export function compareValue(value: string | null, bounds: Bounds, { backupAt }: Measured): Reply {
-  if (value === null) return { holds: false, found: 'no value' };
+  if (value === null) return { holds: false, found: REPLIES.noValue };
   const { 'at-least': least, 'at-most': most, equals, 'not-older-than': age } = bounds;
   const number = value.trim() === '' ? Number.NaN : Number(value);
   if ((least !== undefined || most !== undefined) && Number.isNaN(number))
-    return { holds: false, found: 'a value that is not a number' };
+    return { holds: false, found: REPLIES.notNumber };
   if ((least !== undefined && number < least) || (most !== undefined && number > most))
     return { holds: false, found: value };
   if (equals !== undefined && value !== String(equals) && !(typeof equals === 'number' && number === equals))
-    return { holds: false, found: 'another value' };
+    return { holds: false, found: REPLIES.otherValue };
   if (age !== undefined) {
     const at = parseTime(value);
-    if (at === undefined) return { holds: false, found: 'a value that is not a time' };
+    if (at === undefined) return { holds: false, found: REPLIES.notTime };
     const seconds = (backupAt.getTime() - at.getTime()) / 1000;
-    const found =
-      seconds <= 0 ? 'a time as new as the backup' : `a time ${formatAge(seconds)} older than the backup`;
-    return { holds: seconds <= age, found };
+    return { holds: seconds <= age, found: REPLIES.time(seconds) };
   }
-  return { holds: true, found: least !== undefined || most !== undefined ? value : 'a value' };
+  return { holds: true, found: least !== undefined || most !== undefined ? value : REPLIES.anyValue };
 }
 
 /** ISO text, or seconds or milliseconds since 1970. Without a time zone, it is UTC. */

@@ -15,19 +15,15 @@ import { findService, sourceOf } from '../../../project/mounts/lookup.ts';
 import { asSettings, typedCommand } from '../../../support/program/typed-command.ts';
 import { countService } from '../../restore/load/count-service.ts';
 import { matches } from '../../../sources/find.ts';
-import { describeHeaders, readHeaders } from './header-values.ts';
+import { readHeaders } from './header-values.ts';
 import { connectTo, type Endpoint, get, type Page } from './http.ts';
 import { countListed } from './in-parts.ts';
-import {
-  allowsZero,
-  compareValue,
-  describeBounds,
-  type Measured,
-  type Question,
-  type Reply,
-} from './question.ts';
+import { allowsZero, compareValue, type Measured, type Question, type Reply } from './question.ts';
 import { askOwn } from '../../../support/own-question.ts';
 import { labelExpectation } from './label.ts';
+import { nameCommand, nameCount, nameFiles, namePage, namePort, nameQuery } from './names.ts';
+import { claimCommand, claimCount, claimFiles, claimPage, claimPort, claimQuery } from './wording/claims.ts';
+import { REPLIES } from './wording/replies.ts';
 
 type Of<K extends string> = Extract<Expectation, Readonly<Record<K, unknown>>>;
 
@@ -50,17 +46,6 @@ function create(expectation: Expectation, session: Session, measured: Measured):
   if ('count' in expectation) return countData(expectation, session, measured);
   return askPort(expectation, session);
 }
-
-const named = (text: string, bounds: string): string => (bounds === '' ? text : `${text}: ${bounds}`);
-
-/** Returns e.g. `should be at least 1`, or undefined if nothing is required. */
-const should = (...requirements: readonly (string | false)[]): string | undefined =>
-  requirements.some(Boolean) ? `should ${requirements.filter(Boolean).join(', and ')}` : undefined;
-
-const be = (bounds: string): string | false => bounds !== '' && `be ${bounds}`;
-
-const contain = (text: string | undefined): string | false =>
-  text !== undefined && `contain the text ${shown('value', text)}`;
 
 /** Compares how many there are: there is such a number of nothing, too. */
 function compareCount(...[value, bounds, measured]: Parameters<typeof compareValue>): Reply {
@@ -99,8 +84,8 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
     return compare(value, expectation, measured);
   };
   return {
-    name: named(place === '' ? asked : `${place}: ${asked}`, describeBounds(expectation)),
-    claim: `the result of \`${asked}\` in ${database === undefined ? '' : `the database ${database} of `}the service \`${service.name}\` ${should(be(describeBounds(expectation))) ?? 'should have a value'}`,
+    name: nameQuery(asked, place, expectation),
+    claim: claimQuery(asked, { service: service.name, database }, expectation),
     services: [service],
     about: [service.fullName],
     ask: () => askIn(target),
@@ -133,20 +118,20 @@ function askPage(expectation: Of<'http'>, session: Session, { base = '.' }: Meas
     get(session.swarm, endpoint, { ...page, headers: await readHeaders(expectation, base) });
   const judge = (answer: Page): Reply => {
     if (answer.status !== status && OF_GATEWAYS.has(answer.status))
-      throw new DrillError(`status ${answer.status}`, { code: 'no-answer', blame: 'finding' });
+      throw new DrillError(REPLIES.status(answer.status), { code: 'no-answer', blame: 'finding' });
     if (answer.status !== status)
       return {
         holds: false,
-        found: `status ${answer.status}`,
+        found: REPLIES.status(answer.status),
         ...(answer.status >= 500 && { isServerError: true }),
       };
     if (contains === undefined || answer.body.includes(contains))
-      return { holds: true, found: `status ${status}` };
-    return { holds: false, found: `status ${status}, but the response does not contain the expected text` };
+      return { holds: true, found: REPLIES.status(status) };
+    return { holds: false, found: REPLIES.pageLacksText(status) };
   };
   return {
-    name: `${shown('address', http)} answers with status ${status}${describeText(contains)}${describeHeaders(headers)}`,
-    claim: `the response to GET ${shown('address', http)} ${should(`have status ${status}`, contain(contains))}${describeHeaders(headers)}`,
+    name: namePage(http, status, contains, headers),
+    claim: claimPage(http, status, contains, headers),
     ...behind(endpoint, session),
     ask: async () => judge(await request()),
     async askWithoutData() {
@@ -174,21 +159,18 @@ function behind({ service }: Endpoint, session: Session): Pick<Question, 'servic
 /** A proxy answers with these while the service behind it starts. */
 const OF_GATEWAYS: ReadonlySet<number> = new Set([502, 503, 504]);
 
-const describeText = (contains: string | undefined, before = ', '): string =>
-  contains === undefined ? '' : `${before}with ${shown('value', contains)}`;
-
 const publishedTcpPorts = ({ ports }: ServiceFacts): number[] =>
   ports.flatMap(({ protocol, published }) => (protocol === 'tcp' ? (published ?? []) : []));
 
 function askPort({ tcp }: Of<'tcp'>, session: Session): Question {
   const { endpoint } = findEndpoint(tcp, session.stacks);
   return {
-    name: `${shown('address', tcp)} accepts connections`,
-    claim: `the address ${shown('address', tcp)} should accept connections`,
+    name: namePort(tcp),
+    claim: claimPort(tcp),
     ...behind(endpoint, session),
     async ask() {
       await connectTo(session.swarm, endpoint);
-      return { holds: true, found: 'it accepts them' };
+      return { holds: true, found: REPLIES.connected };
     },
   };
 }
@@ -255,8 +237,8 @@ function countFiles(expectation: Of<'files'>, session: Session, measured: Measur
       : compareValue(newest, { 'not-older-than': age }, measured);
   }
   return {
-    name: named(asked, describeBounds({ ...expected, 'not-older-than': age })),
-    claim: `the number of files that match ${asked} should be ${describeBounds(expected)}${age === undefined ? '' : `, and the newest should be ${describeBounds({ 'not-older-than': age })}`}`,
+    name: nameFiles(asked, { ...expected, 'not-older-than': age }),
+    claim: claimFiles(asked, expected, age),
     services: [],
     about: [name],
     seesOnlyCopies: (session.copied ?? []).some(
@@ -300,12 +282,10 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
   const asked = shown('command', text);
   const service = findService(name, session.stacks, labelExpectation(asked));
   const { argv, env } = typedCommand(command);
-  const said = [describeBounds(bounds), describeText(contains, '')].filter(Boolean);
-  const ran = `the command \`${asked}\` in the service \`${name}\``;
-  const ofOutput = should(be(describeBounds(bounds)), contain(contains));
+  const described = { service: name, asked, bounds, contains };
   return {
-    name: named(`${name}: ${asked}`, said.join(', ') || 'succeeds'),
-    claim: ofOutput === undefined ? `${ran} should succeed` : `the output of ${ran} ${ofOutput}`,
+    name: nameCommand(described),
+    claim: claimCommand(described),
     services: [service],
     about: [service.fullName],
     async ask() {
@@ -320,9 +300,9 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
       }
       const output = ended.stdout.trim();
       if (contains !== undefined && !output.includes(contains))
-        return { holds: false, found: 'an output without that text' };
+        return { holds: false, found: REPLIES.outputLacksText };
       if (Object.values(bounds).every((bound) => bound === undefined))
-        return { holds: true, found: 'it succeeded' };
+        return { holds: true, found: REPLIES.succeeded };
       return compareCount(output, bounds, measured);
     },
   };
@@ -338,12 +318,10 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
     );
   const { unit = 'rows', kind = 'tables' } = databaseOf(service)?.count ?? {};
   const expected = Object.keys(bounds).length === 0 ? { 'at-least': 1 } : bounds;
+  const described = { service: name, pattern, unit, bounds: expected };
   return {
-    name: named(
-      `${name}: ${pattern === '*' ? `all ${unit}` : `${unit} of ${pattern}`}`,
-      describeBounds(expected),
-    ),
-    claim: `the number of ${unit}${pattern === '*' ? '' : ` of ${pattern}`} in the service \`${name}\` should be ${describeBounds(expected)}`,
+    name: nameCount(described),
+    claim: claimCount(described),
     services: [service],
     about: [service.fullName],
     async ask() {

@@ -3,11 +3,17 @@ import { expect, test } from 'vitest';
 import type { RestoredStacks } from '../../../../src/pipeline/verify/checks/restored.ts';
 import { requireArrived } from '../../../../src/drill-kinds/scenario/stored-arrival.ts';
 import { mergeRestores } from '../../../../src/drill-kinds/scenario/stored-checks.ts';
+import { found } from '../../../../src/pipeline/restore/wording/dumps.ts';
 
 const session = { stacks: [], swarm: {} };
 const service = { fullName: 'shop_db' };
 const FILES = { kind: 'files', compared: 2, differences: [] };
 const DUMP = { kind: 'dump', tables: 1, rows: 9, warnings: [] };
+const NEWER = found('dump-newer-than-image', {
+  image: 'postgres:15',
+  software: 'PostgreSQL 17',
+  dumpVersion: '17.6',
+});
 
 /** The volume and the service are both called `db`. */
 function restoreOf(
@@ -30,10 +36,10 @@ function restoreOf(
 
 test.for([
   ['no files', { ...FILES, compared: 0 }, 'empty-backup', 'finding'],
-  ['a missing file', { ...FILES, differences: ['a: is missing'] }, 'not-arrived', 'finding'],
+  ['a missing file', { ...FILES, differences: [{ listed: { path: 'a' } }] }, 'not-arrived', 'finding'],
   ['a tar of the directory itself', { ...FILES, top: 'db' }, 'folder-in-tar', 'harness'],
-  ['no rows', { ...DUMP, rows: 0, unproven: 'a newer version wrote it' }, 'empty-backup', 'finding'],
-  ['a substitute server', { ...DUMP, unproven: 'a newer version wrote it' }, 'other-version', 'lab'],
+  ['no rows', { ...DUMP, rows: 0, unproven: NEWER }, 'empty-backup', 'finding'],
+  ['a substitute server', { ...DUMP, unproven: NEWER }, 'other-version', 'lab'],
 ] as const)('a restore with %s ends with the error code of 0.2.0', async ([, entry, code, blame]) => {
   await expect(requireArrived(restoreOf(entry), 'shop.drill.ts')).rejects.toMatchObject({ code, blame });
 });

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { compareListing } from '../../../../src/pipeline/restore/files.ts';
+import { compareListing, judgeMismatches } from '../../../../src/pipeline/restore/files.ts';
 import type { StoredEntry } from '../../../../src/sources/store.ts';
 
 const file = (path: string, more: Partial<StoredEntry> = {}): StoredEntry => ({
@@ -19,7 +19,10 @@ const compare = async (entries: readonly StoredEntry[], ...arrived: readonly str
     Readable.from([arrived.map((line) => `${line}\0`).join('')]),
     entries,
   );
-  return { compared, differences };
+  return {
+    compared,
+    differences: judgeMismatches('uploads', differences).map(({ text }) => text.replace(/^uploads: /, '')),
+  };
 };
 
 test('names each entry that is missing or arrived otherwise', async () => {

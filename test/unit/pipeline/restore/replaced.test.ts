@@ -28,7 +28,7 @@ test.for([
   ['redis:7.2-alpine', 'REDIS0011\xfa\tredis-ver\x057.2.4', false],
 ] as const)('%s, and a dump that begins with %j: unproven is %s', ([image, dump, isUnproven]) => {
   const { unproven, replaced } = judge(image, dump);
-  expect(replaced).toMatch(`, because the image ${image} could not be pulled`);
+  expect(replaced).toMatchObject({ image });
   expect(unproven !== undefined).toBe(isUnproven);
   expect(judge(image, dump, 'registry')).toMatchObject({ unproven: undefined, replaced: undefined });
 });

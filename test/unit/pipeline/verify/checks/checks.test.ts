@@ -5,6 +5,7 @@ import type { Answered } from '../../../../../src/pipeline/verify/expect/ask.ts'
 import type { Loaded } from '../../../../../src/databases/dumps.ts';
 import { checksOfAnswers, checksOfRestore } from '../../../../../src/pipeline/verify/checks/checks.ts';
 import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
+import { found } from '../../../../../src/pipeline/restore/wording/dumps.ts';
 
 const DAY = 24 * 60 * 60_000;
 const daysAgo = (days: number): Date => new Date(Date.now() - days * DAY);
@@ -12,7 +13,7 @@ const DB = { name: 'db', fullName: 'shop_db', image: 'postgres:15-alpine', datab
 /** @returns the first difference of each that failed, and why others are open */
 async function findFaults(restored: {
   readonly daysOld?: number;
-  readonly uploads?: { readonly compared: number; readonly differences: readonly string[] };
+  readonly uploads?: { readonly compared: number; readonly differences: readonly object[] };
   readonly db?: Loaded;
   readonly answers?: readonly Answered['reply'][];
   readonly found?: object;
@@ -68,9 +69,13 @@ test('blames no backup for what a service does that runs another image than the 
 
 test('leaves open whether the user’s server takes a dump that only the newer one of the lab has read', async () => {
   const loaded = { tables: 1, rows: 9, counted: { amounts: {}, flaws: {} }, warnings: [] };
-  const unproven = 'version 17.6 wrote the dump, and postgres:15-alpine may not read it';
+  const unproven = found('dump-newer-than-image', {
+    image: DB.image,
+    software: 'PostgreSQL 17',
+    dumpVersion: '17.6',
+  });
   expect(await findFaults({ db: loaded })).toEqual([]);
-  expect(await findFaults({ db: { ...loaded, unproven } })).toEqual([unproven]);
+  expect(await findFaults({ db: { ...loaded, unproven } })).toEqual([unproven.text]);
 });
 
 test('says on the first screen what a server or a dump warns of, and recovers', async () => {
@@ -94,7 +99,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   ['an old dump', { daysOld: 31 }, 'db: /dumps/shop-1.sql is 31 d old, but the RPO is 26 h'],
   [
     'a file that did not arrive',
-    { uploads: { compared: 2, differences: ['a.jpg: is missing'] } },
+    { uploads: { compared: 2, differences: [{ listed: { path: 'a.jpg' } }] } },
     'uploads: a.jpg: is missing',
   ],
   [
@@ -131,8 +136,18 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   expect(await findFaults(restored)).toEqual([fault]);
 });
 
+test('counts all missing files, also those that get no finding', async () => {
+  const differences = Array.from({ length: 500 }, (_, index) => ({ listed: { path: `${index}.jpg` } }));
+  const entries = new Map([['uploads', { kind: 'files', compared: 600, differences }]]);
+  const checks = checksOfRestore({ drill: {}, data: { entries } } as unknown as RestoredStacks);
+  const [result] = await Promise.all(checks.map((check) => runCheck(check)));
+  expect(result).toMatchObject({ compared: 600, mismatched: 500 });
+  expect(result?.differences).toHaveLength(50);
+  expect(result?.reasons).toHaveLength(50);
+});
+
 test('names no missing file where names are hidden', async () => {
-  const entry = { kind: 'files', compared: 2, differences: ['anna.pdf: is missing'] };
+  const entry = { kind: 'files', compared: 2, differences: [{ listed: { path: 'anna.pdf' } }] };
   const restored = {
     drill: {},
     data: { entries: new Map([['uploads', entry]]) },

@@ -1,11 +1,8 @@
 // What an answer of a database or a service means for an expectation.
 import { expect, test } from 'vitest';
 import { parseDuration } from '../../../../../src/support/duration.ts';
-import {
-  allowsZero,
-  compareValue,
-  describeBounds,
-} from '../../../../../src/pipeline/verify/expect/question.ts';
+import { allowsZero, compareValue } from '../../../../../src/pipeline/verify/expect/question.ts';
+import { describeBounds } from '../../../../../src/pipeline/verify/expect/names.ts';
 import { formatAge } from '../../../../../src/support/clock.ts';
 import { seconds } from '../../../../../src/support/clock.ts';
 

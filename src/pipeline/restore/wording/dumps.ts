@@ -1,0 +1,17 @@
+// The sentences about a dump that loaded without an error, and still leaves a doubt.
+import { defineFindings } from '../../../model/finding.ts';
+
+/** @param software what the lab ran in place of the image */
+type Substitute = { readonly image: string; readonly software: string };
+
+const describeSubstitute = ({ image, software }: Substitute): string =>
+  `a locally built substitute (${software}), because the image ${image} could not be pulled`;
+
+export const found = defineFindings({
+  'dump-newer-than-image': (params: Substitute & { dumpVersion: string }) =>
+    `the dump is from version ${params.dumpVersion}, so ${params.image} may be unable to load it: the lab used ${describeSubstitute(params)}`,
+  'dump-loaded-into-substitute': (params: Substitute) =>
+    `loading the dump was tested only with ${describeSubstitute(params)}`,
+  'database-logins-not-tested': ({ error }: { error: string }) => error,
+  'dump-load-warning': ({ warning }: { warning: string }) => warning,
+});

@@ -1,0 +1,13 @@
+import type { found } from '../../../../../src/pipeline/restore/wording/dumps.ts';
+import type { Samples } from '../../../../support/findings.ts';
+
+const SUBSTITUTE = { image: 'postgres:15-alpine', software: 'PostgreSQL 17' };
+
+export const samples: Samples<typeof found> = {
+  'dump-newer-than-image': [{ ...SUBSTITUTE, dumpVersion: '17.6' }],
+  'dump-loaded-into-substitute': [SUBSTITUTE],
+  'database-logins-not-tested': [
+    { error: 'the drill cannot sign in: permission denied. This error says nothing about the backup.' },
+  ],
+  'dump-load-warning': [{ warning: 'ERROR: unrecognized configuration parameter "transaction_timeout"' }],
+};
