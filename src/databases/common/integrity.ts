@@ -6,6 +6,7 @@ import { monotonic } from '../../support/clock.ts';
 import { DrillError } from '../../support/errors.ts';
 import { forEachLine } from '../../support/for-each-line.ts';
 import { noteInFull } from '../../support/redaction/in-full.ts';
+import type { DamageCode, GapCode } from './wording/integrity.ts';
 
 export interface Integrity {
   /** The checker's name, for reports. */
@@ -25,14 +26,31 @@ export interface CheckedTable {
   readonly problem: Problem | undefined;
 }
 
-export interface Problem {
-  readonly is: 'damaged' | 'unchecked';
-  /** Never the server's own message, which may quote rows. */
-  readonly reason: string;
+/** It never has the server's own message, which may quote rows. */
+export type Problem = Damaged | Unchecked;
+
+export interface Damaged {
+  readonly is: 'damaged';
+  readonly code: DamageCode;
+  readonly params: { readonly checker?: string; readonly index?: string };
 }
 
-export const damaged = (reason: string): Problem => ({ is: 'damaged', reason });
-export const unchecked = (reason: string): Problem => ({ is: 'unchecked', reason });
+export interface Unchecked {
+  readonly is: 'unchecked';
+  readonly code: GapCode;
+  readonly params: { readonly sqlState?: string };
+}
+
+export const damaged = (code: DamageCode, params: Damaged['params'] = {}): Problem => ({
+  is: 'damaged',
+  code,
+  params,
+});
+export const unchecked = (code: GapCode, params: Unchecked['params'] = {}): Problem => ({
+  is: 'unchecked',
+  code,
+  params,
+});
 
 export interface TableProbes extends Omit<CheckedTable, 'problem'> {
   readonly probes: readonly Probe[];
@@ -59,8 +77,8 @@ export const withErrorsInOutput = (argv: readonly string[]): string[] => [
   ...argv,
 ];
 
-const OUT_OF_TIME = unchecked('the time budget ran out');
-const SESSION_ENDED = unchecked('the session of the checker ended early');
+const OUT_OF_TIME = unchecked('integrity-out-of-time');
+const SESSION_ENDED = unchecked('integrity-session-ended');
 const CONNECTION_LOST = /closed the connection|lost connection/i;
 /** Postgres says this if it shuts down, or another session has crashed. */
 const TERMINATED = /terminating connection/;
@@ -93,7 +111,7 @@ type End = 'client' | 'container' | 'deadline';
 function judgeUnfinished(printed: string, end: End): Problem {
   if (end === 'deadline') return OUT_OF_TIME;
   const hasCrashed = (end === 'container' || CONNECTION_LOST.test(printed)) && !TERMINATED.test(printed);
-  return hasCrashed ? damaged('the server crashed while reading it') : SESSION_ENDED;
+  return hasCrashed ? damaged('table-crashes-server') : SESSION_ENDED;
 }
 
 /** In milliseconds. A timer with a longer delay fires at once. */
@@ -119,7 +137,7 @@ async function runStatements(
     new Promise((resolve, reject) => {
       const stop = (): void => {
         end = 'deadline';
-        reject(new Error(OUT_OF_TIME.reason));
+        reject(new Error('the time budget ran out'));
       };
       timer = setTimeout(stop, Math.min(LONGEST_DELAY, Math.max(0, deadline - monotonic()) * 1000));
       forEachLine(output, '\n', take).then(resolve, reject);

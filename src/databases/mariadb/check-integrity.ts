@@ -13,6 +13,7 @@ import {
 } from '../common/integrity.ts';
 import { execInTask } from '../../lab/containers/task.ts';
 import { unescapePrinted } from '../common/row-source.ts';
+import { type GapCode, TABLES_WITHOUT_FILES } from '../common/wording/integrity.ts';
 import { labelOf } from './row-source.ts';
 import {
   clientCommand,
@@ -25,6 +26,8 @@ import {
   SCRIPT_OPTIONS,
 } from './server.ts';
 import { quoteName, quoteText, SYSTEM_DATABASES } from './sql.ts';
+
+const CHECKER = 'CHECK TABLE';
 
 /** The smallest come first, so that one large table does not use up the budget. A table that cannot be opened has no engine. */
 const TABLES = `SELECT table_schema, table_name, engine FROM information_schema.tables
@@ -47,11 +50,11 @@ export async function checkMariadb(service: MariadbService, deadline: number): P
   const tables = new Map(checked.map((table) => [table.name, table]));
   for (const name of await findCorruptInLog(server))
     if (tables.get(name)?.problem?.is !== 'damaged')
-      tables.set(name, { name, isSystem: false, problem: damaged('the server logged a corrupt page') });
+      tables.set(name, { name, isSystem: false, problem: damaged('table-page-corrupt') });
   return {
-    checker: 'CHECK TABLE',
+    checker: CHECKER,
     tables: [...tables.values()],
-    excluded: [{ what: 'tables without data files', count: listed.length - planned.length }],
+    excluded: [{ what: TABLES_WITHOUT_FILES, count: listed.length - planned.length }],
     ...(server.user !== 'root' && { limitedTo: server.user }),
   };
 }
@@ -97,36 +100,34 @@ const probesOf = (table: string): Probe[] => [
     judge: (printed) =>
       /\tcheck\tstatus\tOK$/m.test(printed)
         ? undefined
-        : judgeFailure(printed, 'CHECK TABLE reports corrupt or missing data'),
+        : judgeFailure(printed, damaged('table-corrupt', { checker: CHECKER })),
   },
   {
     // CHECK TABLE skips the pages of long values.
     sql: `CHECKSUM TABLE ${table} EXTENDED;\nSHOW WARNINGS;`,
     judge: (printed) =>
-      /^[^\t\n]+\t\d+$/m.test(printed) ? undefined : judgeFailure(printed, 'some rows cannot be read'),
+      /^[^\t\n]+\t\d+$/m.test(printed) ? undefined : judgeFailure(printed, damaged('table-rows-unreadable')),
   },
 ];
 
 const MESSAGE = /(?:\tcheck\t\w+\t|^(?:Error|Warning)\t\d+\t|^ERROR \d+ [^:]*: )(.*)/gm;
 const MISSING_FILE = /can't find file|file .*not found/i;
 /** These come first: CHECK TABLE also ends with "Corrupt" if it cannot open a table for one of these reasons. */
-const REASONS: readonly (readonly [message: RegExp, reason: string])[] = [
-  [/command denied|access denied/i, 'the account lacks a privilege'],
-  [/doesn't support check/, 'the storage engine has no checker'],
-  [/unknown (?:storage engine|collation|data type)|is not loaded/i, 'this image lacks a plugin or collation'],
-  [/(?:upgrade|rebuild) required/i, 'the table needs an upgrade to this server version'],
-  [/lock wait timeout|deadlock/i, 'the application has locked the table'],
-  [/doesn't exist$/m, 'the application has dropped or renamed the table'],
-  [/was interrupted|out of memory|too many open files/i, 'the server has interrupted the checker'],
+const REASONS: readonly (readonly [message: RegExp, reason: GapCode])[] = [
+  [/command denied|access denied/i, 'integrity-privilege-missing'],
+  [/doesn't support check/, 'integrity-engine-unsupported'],
+  [/unknown (?:storage engine|collation|data type)|is not loaded/i, 'integrity-plugin-missing'],
+  [/(?:upgrade|rebuild) required/i, 'integrity-table-needs-upgrade'],
+  [/lock wait timeout|deadlock/i, 'integrity-table-locked'],
+  [/doesn't exist$/m, 'integrity-table-dropped'],
+  [/was interrupted|out of memory|too many open files/i, 'integrity-checker-interrupted'],
 ];
 
-function judgeFailure(printed: string, damage: string): Problem {
+function judgeFailure(printed: string, damage: Problem): Problem {
   const messages = [...printed.matchAll(MESSAGE)].map(([, message]) => message).join('\n');
   const [, reason] = REASONS.find(([message]) => message.test(messages)) ?? [];
   if (reason !== undefined) return unchecked(reason);
   // A table may be called `checksums`.
   const words = messages.replaceAll(/(?<!\w)'[^'\n]*'|`[^`\n]*`/g, '');
-  return reportsDamage(words) || MISSING_FILE.test(words)
-    ? damaged(damage)
-    : unchecked('the checker returned no result');
+  return reportsDamage(words) || MISSING_FILE.test(words) ? damage : unchecked('integrity-checker-failed');
 }

@@ -13,6 +13,7 @@ import {
   unchecked,
   withErrorsInOutput,
 } from '../../common/integrity.ts';
+import { type GapCode, OTHER_INDEXES } from '../../common/wording/integrity.ts';
 import { listDatabases } from '../counted.ts';
 import { labelOf } from '../row-source.ts';
 import {
@@ -26,6 +27,8 @@ import {
 } from '../server.ts';
 import { type Index, listTables, type Table } from './relations.ts';
 
+const CHECKER = 'amcheck';
+
 /** Does not notice a table page that is all zeros: Postgres treats it as unused. @throws as `findServer`, `listTables` */
 export async function checkPostgres(service: PostgresService, deadline: number): Promise<Integrity> {
   const server = await findServer(service);
@@ -35,7 +38,7 @@ export async function checkPostgres(service: PostgresService, deadline: number):
     const listed = await listTables(server, database).catch(failureOf);
     if (!Array.isArray(listed)) {
       if (isAboutData(listed)) throw listed;
-      const problem = unchecked('the database cannot be opened');
+      const problem = unchecked('integrity-database-inaccessible');
       tables.push([{ name: `${database}.*`, isSystem: false, problem }]);
       continue;
     }
@@ -47,8 +50,8 @@ export async function checkPostgres(service: PostgresService, deadline: number):
     }));
     tables.push(await runProbes(sessionIn(server, database), planned, deadline));
   }
-  const excluded = [{ what: 'indexes that are not B-trees', count: otherIndexes }];
-  return { checker: 'amcheck', tables: tables.flat(), excluded };
+  const excluded = [{ what: OTHER_INDEXES, count: otherIndexes }];
+  return { checker: CHECKER, tables: tables.flat(), excluded };
 }
 
 /**
@@ -88,12 +91,12 @@ const probesOf = ({ schema, name, heaps, indexes }: Table): Probe[] => [
   // This decompresses each value, which amcheck does not.
   probe(
     `SELECT 'intact', sum(octet_length(ROW(t.*)::text)) FROM ONLY ${quoteIdentifier(schema)}.${quoteIdentifier(name)} t`,
-    () => damaged('some rows cannot be read'),
+    () => damaged('table-rows-unreadable'),
   ),
   ...heaps.map((oid) =>
     probe(
       `SELECT coalesce('corrupt: ' || min(msg), 'intact') FROM :"amcheck".verify_heapam(${oid}::oid, on_error_stop := true, check_toast := true)`,
-      () => damaged('amcheck found corrupt rows or pages'),
+      () => damaged('table-corrupt', { checker: CHECKER }),
     ),
   ),
   ...indexes.filter(({ isBtree }) => isBtree).map(probeIndex),
@@ -102,8 +105,8 @@ const probesOf = ({ schema, name, heaps, indexes }: Table): Probe[] => [
 const probeIndex = ({ oid, name, isPlain, maySortDifferently }: Index): Probe =>
   probe(`SELECT 'intact', :"amcheck".bt_index_check(${oid}::oid, ${isPlain})`, (message) =>
     maySortDifferently && message.includes('invariant violated')
-      ? unchecked('a text index is out of order, perhaps because this image has another collation version')
-      : damaged(`index ${name} is corrupt`),
+      ? unchecked('integrity-index-out-of-order')
+      : damaged('table-index-corrupt', { index: name }),
   );
 
 /** SQLSTATE data_corrupted and index_corrupted. */
@@ -111,12 +114,11 @@ const CORRUPTED = /^XX00[12]$/;
 /** Internal and I/O errors. They are also raised for a dropped table or a missing library, so the message decides. */
 const AMBIGUOUS = /^(?:XX|58)/;
 const BAD_VALUE = /invalid memory alloc|invalid compression method|MultiXactId/;
-const REASONS: Readonly<Record<string, string>> = {
-  '42883':
-    'amcheck is not available; it needs Postgres 14 with the contrib modules, a superuser, and a server that is not a standby',
-  '42501': 'the account lacks a privilege',
-  '42P01': 'the application has dropped or renamed the table',
-  '55P03': 'the application has locked the table',
+const REASONS: Readonly<Record<string, GapCode>> = {
+  '42883': 'integrity-amcheck-unavailable',
+  '42501': 'integrity-privilege-missing',
+  '42P01': 'integrity-table-dropped',
+  '55P03': 'integrity-table-locked',
 };
 
 /** The rollback clears an error, and releases the locks. */
@@ -126,11 +128,12 @@ const probe = (select: string, onDamage: (message: string) => Problem): Probe =>
     const [, state, message = ''] = /\bERROR: +([0-9A-Z]{5}): (.*)/.exec(printed) ?? [];
     if (state === undefined) {
       if (/^corrupt: /m.test(printed)) return onDamage('');
-      return /^intact\b/m.test(printed) ? undefined : unchecked('the checker returned no result');
+      return /^intact\b/m.test(printed) ? undefined : unchecked('integrity-checker-failed');
     }
     const words = message.replaceAll(/"[^"]*"/g, '');
-    return CORRUPTED.test(state) || (AMBIGUOUS.test(state) && (reportsDamage(words) || BAD_VALUE.test(words)))
-      ? onDamage(words)
-      : unchecked(REASONS[state] ?? `the checker failed with SQLSTATE ${state}`);
+    if (CORRUPTED.test(state) || (AMBIGUOUS.test(state) && (reportsDamage(words) || BAD_VALUE.test(words))))
+      return onDamage(words);
+    const reason = REASONS[state];
+    return reason ? unchecked(reason) : unchecked('integrity-checker-failed', { sqlState: state });
   },
 });

@@ -1,17 +1,27 @@
 // A server starts with damaged files, and answers every query that avoids the damage. So its own checker reads all that was restored as files.
 import type { CheckedTable, Integrity } from '../../../databases/common/integrity.ts';
+import { found as foundInTables } from '../../../databases/common/wording/integrity.ts';
 import { runsSql, sqlServerOf } from '../../../databases/recognise.ts';
 import { patientLimit } from '../../../drill/rto.ts';
-import { type Check, notChecked, type Observation } from '../../../model/check.ts';
+import type { Check, Observation } from '../../../model/check.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { notChecked, observed, unproven } from '../../../model/observation.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
-import { formatSeconds, monotonic, type Seconds } from '../../../support/clock.ts';
-import { count } from '../../../support/count.ts';
+import { monotonic, type Seconds } from '../../../support/clock.ts';
 import { whenServerIsUp } from '../application/when-server-is-up.ts';
 import { readLives } from '../../deploy/lives.ts';
 import { isPhysical, isTyped } from '../../../project/drill-file/load-target.ts';
 import { findCopied } from './copied-databases.ts';
 import { type CountedService, countedServices } from './counted-services.ts';
 import type { RestoredStacks } from './restored.ts';
+import {
+  describeIncomplete,
+  describeProgress,
+  DOES_NOT_PROVE,
+  found,
+  nameCheck,
+  summariseDamage,
+} from './wording/database-integrity.ts';
 
 /** Returns a check for each server. The checkers write, so they are only for the lab. */
 export function databasesAreIntact(restored: RestoredStacks): Check[] {
@@ -23,10 +33,10 @@ export function databasesAreIntact(restored: RestoredStacks): Check[] {
     return {
       kind: 'database-intact',
       subject: name,
-      name: `${name}: the database files are intact`,
+      name: nameCheck(name),
       // A good backup may be too large for the budget, or its image may lack the checker.
       required: false,
-      doesNotProve: 'that no row is missing, or that values are unchanged in pages without checksums',
+      doesNotProve: DOES_NOT_PROVE,
       covers: [],
       async observe() {
         const { checkIntegrity } = sqlServerOf(service.database);
@@ -57,35 +67,52 @@ function findRestoredAsFiles(restored: RestoredStacks): CountedService[] {
 /** Fails for any damage, and passes only if every table was checked in full. */
 export function judgeIntegrity(
   subject: string,
-  { checker, tables: all, excluded, limitedTo }: Integrity,
+  { checker, tables: all, excluded, limitedTo: account }: Integrity,
   budget: Seconds,
 ): Observation {
   const tables = all.filter(({ isSystem, problem }) => !isSystem || problem?.is === 'damaged');
-  const open = all.filter(({ problem }) => problem?.is === 'unchecked');
-  const gaps = [...groupBy(open, ({ problem }) => problem?.reason)].map(([reason, some]) => ({
-    what: `${nameTables(some)} (${reason})`,
-    count: some.length,
-  }));
+  const gaps = findGaps(all);
+  const remarks = gaps.map(({ finding }) => finding);
   const compared = tables.filter(({ problem }) => problem?.is !== 'unchecked').length;
-  const differences = tables.flatMap(({ name, problem }) =>
-    problem?.is === 'damaged' ? `${subject}: table ${name} is damaged: ${problem.reason}` : [],
+  const differences = tables.flatMap(({ name: table, problem }) =>
+    problem?.is === 'damaged' ? foundInTables(problem.code, { subject, table, ...problem.params }) : [],
   );
-  if (differences.length > 0) {
-    const more = differences.length > 1 ? ` (and ${count(differences.length - 1, 'more table')})` : '';
-    return { compared, differences, detail: `${differences[0]}${more}`, excluded: [...excluded, ...gaps] };
+  const [first] = differences;
+  if (first) {
+    const detail = summariseDamage(first.text, differences.length - 1);
+    const skipped = gaps.map(({ finding, count }) => ({ what: finding.text, count }));
+    return observed({ compared, differences, detail, excluded: [...excluded, ...skipped], remarks });
   }
-  const visible = limitedTo === undefined ? '' : ` that account ${limitedTo} can see`;
-  if (tables.length === 0) return notChecked(`the database has no tables${visible}`);
-  const detail = `${checker} checked ${compared} of ${count(tables.length, 'table')}${visible} within a budget of ${formatSeconds(budget)}`;
-  if (gaps.length === 0) return { compared, differences, detail, excluded };
-  const text = `${detail}; not fully checked: ${gaps.map(({ what }) => what).join('; ')}`;
-  return { unproven: text, findings: [{ text: `${subject}: ${text}`, is: 'remark' }] };
+  if (tables.length === 0) return notChecked(found('integrity-no-tables', { account }));
+  const progress = {
+    checker,
+    checkedTables: compared,
+    tables: tables.length,
+    account,
+    budgetSeconds: budget,
+  };
+  if (gaps.length === 0)
+    return observed({ compared, differences, detail: describeProgress(progress), excluded });
+  const incomplete = { ...progress, unchecked: remarks.map(({ text }) => text) };
+  return unproven(remarks, {
+    detail: { text: describeIncomplete(incomplete) },
+    findings: [{ ...found('integrity-check-incomplete', { subject, ...incomplete }), is: 'remark' }],
+  });
 }
 
 const NAMED = 3;
 
-function nameTables(tables: readonly CheckedTable[]): string {
-  const names = tables.flatMap(({ name, isSystem }) => (isSystem ? [] : name));
-  if (names.length === 0) return 'system catalogs';
-  return `${names.slice(0, NAMED).join(', ')}${names.length > NAMED ? ` and ${names.length - NAMED} more` : ''}`;
+/** Returns a finding for each reason why tables were not checked in full, with the number of these tables. */
+function findGaps(all: readonly CheckedTable[]): { readonly finding: Finding; readonly count: number }[] {
+  const open = all.flatMap(({ problem, ...table }) =>
+    problem?.is === 'unchecked' ? { ...table, problem } : [],
+  );
+  return [...groupBy(open, ({ problem }) => JSON.stringify(problem)).values()].flatMap((some) => {
+    const [first] = some;
+    if (!first) return [];
+    const names = some.flatMap(({ name, isSystem }) => (isSystem ? [] : name));
+    const named = { tables: names.slice(0, NAMED), more: Math.max(0, names.length - NAMED) };
+    const { code, params } = first.problem;
+    return { finding: foundInTables(code, { ...named, ...params }), count: some.length };
+  });
 }
