@@ -21,7 +21,8 @@ export {
   searchEverywhere,
   searchNearby,
 } from '../pipeline/locate/search/gaps-search.ts';
-export { adviseOnUnused, describeUnused, type Unused } from '../pipeline/locate/unused.ts';
+export type { Unused } from '../pipeline/locate/unused.ts';
+export { adviseOnUnused, describeUnused } from '../pipeline/locate/wording/unused.ts';
 
 // 4. Restore the data.
 export { putFiles } from '../pipeline/restore/bring-files.ts';

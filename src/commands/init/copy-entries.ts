@@ -1,7 +1,6 @@
 // Proposes `copies` for the files with secrets that only this machine has, so that the first drill is not inconclusive because of them.
 import type { StackFacts } from '../../project/compose/facts.ts';
-import { isLost } from '../../pipeline/locate/copies/describe.ts';
-import { findCopies } from '../../pipeline/locate/copies/find-copies.ts';
+import { findCopies, isLost } from '../../pipeline/locate/copies/find-copies.ts';
 import { listNeededFiles } from '../../pipeline/locate/copies/needed-files.ts';
 import { isSameText } from '../../pipeline/locate/copies/variables.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';

@@ -31,11 +31,13 @@ import { FETCHED, isFetched, observe } from '../../pipeline/locate/check-store.t
 import { type FindOptions, findTarget, type StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { requireContainedLinks } from '../../pipeline/locate/restored-links.ts';
 import { type Tops, topsOf } from '../../pipeline/locate/top-folders.ts';
-import { adviseOnUnused, describeUnused, findUnused, type Unused } from '../../pipeline/locate/unused.ts';
-import { adviseOnEmpty, findEmptyParts } from '../../pipeline/locate/origins/came-back-empty.ts';
+import { findUnused, type Unused } from '../../pipeline/locate/unused.ts';
+import { adviseOnUnused, describeUnused } from '../../pipeline/locate/wording/unused.ts';
+import { adviseOnEmpty } from '../../pipeline/locate/origins/wording.ts';
+import { findEmptyParts } from '../../pipeline/locate/origins/came-back-empty.ts';
 import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
-import { adviseOnCopies, describeCopy, isLost } from '../../pipeline/locate/copies/describe.ts';
-import { findCopies } from '../../pipeline/locate/copies/find-copies.ts';
+import { adviseOnCopies, describeCopy } from '../../pipeline/locate/copies/wording.ts';
+import { findCopies, isLost } from '../../pipeline/locate/copies/find-copies.ts';
 import { listNeededFiles } from '../../pipeline/locate/copies/needed-files.ts';
 import { sourcesOf } from './machine-needs.ts';
 import { findTestService } from '../../pipeline/verify/checks/own-tests.ts';

@@ -5,7 +5,6 @@ import { ownDatabaseOf } from '../../databases/recognise.ts';
 import { isTar, withoutEncryption } from '../../support/file-extensions.ts';
 import type { StoredFile, StoredItem } from '../../sources/store.ts';
 import { HOUR } from '../../support/dates-in-names.ts';
-import { yamlLine } from '../../support/yaml.ts';
 import { databasesOf } from '../../project/compose/connections.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
@@ -20,14 +19,19 @@ import type { StoredTarget } from './find-stored.ts';
 import { covers, findNewerSiblings } from './newer-sibling.ts';
 import { databaseOfDump, dumpName, isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
 import { isNamedAsManifest } from '../../sources/manifest-name.ts';
+import {
+  asDirectoryBeside,
+  asEmptyVolume,
+  asNewerBackup,
+  asOtherDump,
+  asRoles,
+  asUnknownVolume,
+  type UnusedWords,
+} from './wording/unused.ts';
 
-export interface Unused {
+export interface Unused extends UnusedWords {
   /** With `*` for its date. */
   readonly pattern: string;
-  /** `the dump of the database wiki`. */
-  readonly what: string;
-  /** How an entry would use it. */
-  readonly advice: string;
   /** Whether the compose files show that the stacks need it. Otherwise it may be that of another stack. */
   readonly isNeeded: boolean;
 }
@@ -42,11 +46,6 @@ interface Drill {
 
 /** What is that much older than a dump is left from another backup. */
 const SAME_NIGHT = 20 * HOUR;
-
-export const describeUnused = ({ pattern, what }: Unused): string => `${what} (${pattern})`;
-
-export const adviseOnUnused = ({ pattern, advice }: Unused): string =>
-  `${advice}. If this data is not needed, add \`${yamlLine({ unused: { [pattern]: '<why>' } })}\` at the top level of the drill file`;
 
 /** Those that are needed first. What can't be listed is not named: the entries that use the store say what is wrong with it. */
 export async function findUnused(stored: readonly StoredTarget[], read: Drill): Promise<Unused[]> {
@@ -82,8 +81,7 @@ type Beside = Unused & Pick<StoredFile, 'path'>;
 const newerBeside = async (one: StoredTarget, base: string | undefined): Promise<Unused[]> =>
   (await findNewerSiblings(one, base)).map(({ pattern, restored }) => ({
     pattern,
-    what: `a newer backup than ${restored}`,
-    advice: `change the pattern ${one.store.archives ? 'in `from`' : `of ${one.target.name}`} so that it matches the newer name`,
+    ...asNewerBackup(restored, one.store.archives ? undefined : one.target.name),
     isNeeded: true,
   }));
 
@@ -124,30 +122,26 @@ async function dumpsBeside(
   const ofItem = target.databaseName ?? databaseOfDump(item.path, [needed, own ?? []].flat());
   const entries = restored
     .filter((one) => one.target.service === service)
-    .map(({ target: one }) => [one.databaseName ?? ofItem ?? own ?? '<database>', one.path] as const);
-  const [entry] = name.split('/');
+    .map(({ target: one }) => [one.databaseName ?? ofItem ?? own, one.path] as const);
+  const [entry = name] = name.split('/');
   return paths.flatMap((path, index): Beside[] => {
     const pattern = patterns[index] ?? path;
     // A copy of one that is restored.
     if (names.includes(names[index] ?? '', paths.length)) return [];
     if (/roles|globals/i.test(posix.basename(path))) {
-      const advice = `add \`roles: ${pattern}\` to the restore target ${entry} if the roles belong to that database server`;
       const isOfUse = DUMPS[database].hasRolesApart && roles === undefined;
-      return isOfUse ? [{ path, pattern, what: 'a file with roles', advice, isNeeded: false }] : [];
+      return isOfUse ? [{ path, pattern, ...asRoles(pattern, entry), isNeeded: false }] : [];
     }
     const named = databaseOfDump(path, needed);
     const isNeeded = named !== undefined && ofItem !== undefined && !entries.some(([one]) => one === named);
-    const all = Object.fromEntries([...entries, [isNeeded ? named : '<its database>', pattern] as const]);
-    const advice = `change the \`${database}\` entry under \`restore.${entry}\` to \`${yamlLine({ [database]: all })}\`, which has one dump for each database`;
-    return [
-      {
-        path,
-        pattern,
-        what: isNeeded ? `the dump of the database ${named}` : 'another dump',
-        advice,
-        isNeeded,
-      },
-    ];
+    const words = asOtherDump({
+      pattern,
+      database: isNeeded ? named : undefined,
+      target: entry,
+      key: database,
+      entries,
+    });
+    return [{ path, pattern, ...words, isNeeded }];
   });
 }
 
@@ -174,13 +168,8 @@ async function volumesBeside(
     if (type !== 'directory' || !(isLeftEmpty || isUnknown)) continue;
     if (((await item.near?.(`${up}${folder}${inner}/*`)) ?? []).length === 0) continue;
     const [pattern = ''] = seriesOf([path + inner]);
-    const what = volume
-      ? `files of ${volume.name}, which the drill leaves empty`
-      : `a volume ${folder}, which no compose file defines`;
-    const advice = volume
-      ? `write \`${yamlLine({ [volume.name]: { files: pattern } })}\``
-      : 'add its compose file to `stack`';
-    found.push({ path: path + inner, pattern, what, advice, isNeeded: false });
+    const words = volume ? asEmptyVolume(pattern, volume.name) : asUnknownVolume(folder);
+    found.push({ path: path + inner, pattern, ...words, isNeeded: false });
   }
   return found;
 }
@@ -215,8 +204,7 @@ async function foldersBeside(
       return {
         path,
         pattern,
-        what: `a directory next to ${own}`,
-        advice: `restore their common parent directory: \`${yamlLine({ files: posix.dirname(pattern) })}\``,
+        ...asDirectoryBeside(pattern, own),
         isNeeded: isInEngine || names.includes(own),
       };
     });

@@ -14,17 +14,34 @@ import { findCiSecret, readFromGit } from './in-project.ts';
 import type { DrillWithFiles, NeededFile } from './needed-files.ts';
 import { differingVariables, isSameText, secretVariablesIn } from './variables.ts';
 
-/** `where` follows "is": `in git`. */
+/** With neither of these, the copy is where `copies` in the drill file says. */
+export interface Where {
+  readonly isInGit?: true;
+  readonly backupPath?: string;
+}
+
 export type Copy =
-  | { readonly is: 'same'; readonly where: string }
-  /** Somebody says that it is there. */
-  | { readonly is: 'stated'; readonly where: string }
+  | { readonly is: 'same'; readonly where: Where }
+  /** Somebody says that it is in a CI secret, or else where `copies` says. */
+  | { readonly is: 'stated'; readonly ciSecret?: string }
   /** `variables` is empty unless the file has variables. */
-  | { readonly is: 'other'; readonly where: string; readonly variables: readonly string[] }
-  /** `advice` replaces the usual one, and has no full stop. */
-  | { readonly is: 'missing'; readonly reason?: string; readonly advice?: string };
+  | { readonly is: 'other'; readonly where: Where; readonly variables: readonly string[] }
+  | MissingCopy;
+
+/** It has at most one reason. */
+interface MissingCopy {
+  readonly is: 'missing';
+  readonly error?: string;
+  /** The secret variables that differ in git; empty for a file without variables. */
+  readonly outdatedInGit?: readonly string[];
+  /** What `copies` names: a file above the limit, or else a directory. */
+  readonly named?: { readonly backupPath: string; readonly limitBytes?: number };
+}
 
 export type FileWithCopy = Pick<NeededFile, 'name' | 'hasSecrets'> & { readonly copy: Copy };
+
+/** Whether the data could be of no use without this machine. */
+export const isLost = ({ hasSecrets, copy }: FileWithCopy): boolean => hasSecrets && copy.is === 'missing';
 
 interface CopySearch extends DrillWithFiles {
   readonly stored: readonly StoredTarget[];
@@ -40,7 +57,7 @@ export function findCopies(files: readonly NeededFile[], search: CopySearch): Pr
     const inGit = await lookInGit(file).catch(asMissing);
     if (inGit.is === 'same') return inGit;
     const secret = await findCiSecret(file, search.base);
-    if (secret !== undefined) return { is: 'stated', where: `expected in the CI secret ${secret}` };
+    if (secret !== undefined) return { is: 'stated', ciSecret: secret };
     return (await pickCandidate(file, findCandidates(file, await areas(), search.stored))) ?? inGit;
   };
   return Promise.all(
@@ -52,9 +69,9 @@ export function findCopies(files: readonly NeededFile[], search: CopySearch): Pr
   );
 }
 
-const asMissing = (error: unknown): Copy => ({ is: 'missing', reason: reasonOf(error) });
+const asMissing = (error: unknown): Copy => ({ is: 'missing', error: reasonOf(error) });
 
-function compare({ kind, content }: NeededFile, copy: Buffer, where: string): Copy {
+function compare({ kind, content }: NeededFile, copy: Buffer, where: Where): Copy {
   const variables = kind === 'variables' ? differingVariables(content, copy) : [];
   const isSame = kind === 'variables' ? variables.length === 0 : isSameText(content, copy);
   return isSame ? { is: 'same', where } : { is: 'other', where, variables };
@@ -64,13 +81,11 @@ function compare({ kind, content }: NeededFile, copy: Buffer, where: string): Co
 async function lookInGit(file: NeededFile): Promise<Copy> {
   const committed = await readFromGit(file);
   if (!committed) return { is: 'missing' };
-  const copy = compare(file, committed, 'in git');
+  const copy = compare(file, committed, { isInGit: true });
   if (copy.is !== 'other' || !file.hasSecrets) return copy;
-  if (file.kind !== 'variables') return { is: 'missing', reason: 'the version in git is different' };
+  if (file.kind !== 'variables') return { is: 'missing', outdatedInGit: [] };
   const secrets = secretVariablesIn(file.content).filter((name) => copy.variables.includes(name));
-  return secrets.length === 0
-    ? copy
-    : { is: 'missing', reason: `git does not have the current value of ${secrets.join(', ')}` };
+  return secrets.length === 0 ? copy : { is: 'missing', outdatedInGit: secrets };
 }
 
 async function pickCandidate(
@@ -78,7 +93,7 @@ async function pickCandidate(
   candidates: AsyncIterable<Candidate>,
 ): Promise<Copy | undefined> {
   for await (const { path, isSure, read } of candidates) {
-    const copy = compare(file, await read(), `in the backup as ${path}`);
+    const copy = compare(file, await read(), { backupPath: path });
     if (isSure || copy.is === 'same') return copy;
   }
   return undefined;
@@ -101,22 +116,14 @@ async function lookAtNamed(
   named: NamedCopy,
   { drill, targets, base, options }: CopySearch,
 ): Promise<Copy> {
-  const where = 'at the location that the drill file lists under `copies`';
-  if (typeof named === 'string')
-    return { is: 'stated', where: 'stored elsewhere according to `copies` in the drill file' };
-  if (!('backup' in named)) return compare(file, await readValue('copies', named, base), where);
+  if (typeof named === 'string') return { is: 'stated' };
+  if (!('backup' in named)) return compare(file, await readValue('copies', named, base), {});
   const from = named.from ?? storesIn(drill, targets, true)[0];
   if (!from) throw usage('the drill has no backup source in `from`', 'Add `from`.');
   // A key stays the same for years.
   const item = await findItem(from, named.backup, { ...options, rpo: undefined });
-  if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
-    return {
-      is: 'missing',
-      reason:
-        item.kind === 'file'
-          ? `\`copies\` names a file that is larger than the limit of ${LARGEST_COPY / 2 ** 20} MiB (${item.path} in the backup)`
-          : `\`copies\` names a directory instead of a file (${item.path} in the backup)`,
-      advice: `Under \`copies\` in the drill file, set \`backup\` to the full path of the backed-up copy of ${file.name}`,
-    };
-  return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);
+  const backupPath = item.path;
+  if (item.kind !== 'file') return { is: 'missing', named: { backupPath } };
+  if (item.bytes > LARGEST_COPY) return { is: 'missing', named: { backupPath, limitBytes: LARGEST_COPY } };
+  return compare(file, await buffer(await openDecrypted(item)), { backupPath });
 }

@@ -1,6 +1,5 @@
 // What an entry restores without any data, while nobody has said that it may: no earlier backup shows that, if it was empty in all of them.
 import { NOTHING_IN_BACKUP } from '../../../model/released-words.ts';
-import { yamlLine } from '../../../support/yaml.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
 import type { Tops } from '../top-folders.ts';
@@ -34,18 +33,6 @@ export function findEmptyParts(target: Target, tops: Tops | undefined, { targets
     .map((folder) => `${target.name}/${folder}`)
     .filter((name) => !targets.some((one) => one.name === name) && !isMountedOver(target, name, stacks))
     .map(part);
-}
-
-export function adviseOnEmpty(
-  names: readonly string[],
-  { isTypeScript = false }: { readonly isTypeScript?: boolean | undefined } = {},
-): string {
-  const lines = names.map((name) => `\`${yamlLine({ [name]: { empty: '<why>' } })}\``);
-  const mounts = names.map((name) => `${JSON.stringify(name)}: { empty: "<why>" }`).join(', ');
-  const declare = isTypeScript
-    ? `add \`mounts: { ${mounts} }\` to the options of \`stack()\` or \`composeProject()\` in the code of the drill`
-    : `set ${lines.join(' and ')} under \`restore\` in the drill file`;
-  return `If production has data there, fix the backup job or the restore target. If it is empty in production too, ${declare}, and replace <why> with the reason.`;
 }
 
 /** The engine makes an empty folder where a service mounts something else into the volume. */

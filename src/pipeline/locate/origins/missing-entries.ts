@@ -1,35 +1,30 @@
 // Asks for the entries that `restore` lacks: what is forgotten is restored empty, and no other check looks at it.
 import { posix } from 'node:path';
 import { DrillError } from '../../../support/errors.ts';
-import { yamlLine } from '../../../support/yaml.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { findPath } from '../../../project/mounts/lookup.ts';
 import type { PlaceWithoutEntry } from './sort.ts';
 import { FIRST_START } from '../../../project/mounts/kept.ts';
+import {
+  adviseOnTarget,
+  adviseOnTargets,
+  describeTarget,
+  lineOf,
+  type MissingTarget,
+  type Proposal,
+} from './wording.ts';
 
 /** What `restore` has to say of a place, in words. */
 export interface MissingEntry extends PlaceWithoutEntry {
   /** `./conf (used by service web, but the path does not exist on this machine)`. */
   readonly text: string;
+  /** What its finding says of it. */
+  readonly target: MissingTarget;
   /** The most likely value of its restore target. */
   readonly proposal: Proposal;
   /** The proposal as a line for `restore`; undefined where no entry helps. */
   readonly line: string | undefined;
 }
-
-/** The kinds of restore target that swarm-drill proposes. */
-const CHOICES = {
-  files: '`{ files: <path in the backup> }` to restore the data',
-  project: '`{ project: <reason> }` to use the files in your project directory',
-  empty: '`{ empty: <reason> }` to start without data',
-};
-
-type Proposal = Readonly<Partial<Record<keyof typeof CHOICES, string>>>;
-
-/** What the user has to write in place of each placeholder. */
-const PLACEHOLDERS = { 'TODO-path': 'the path in the backup', 'TODO-why': 'a reason' };
-
-const OTHERS = `Use ${CHOICES.files}. If the data needs no backup, use ${CHOICES.empty}, or ${CHOICES.project}`;
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
@@ -38,15 +33,8 @@ export function requireEntries(missing: readonly MissingEntry[]): never {
     code: 'no-entry',
     blame: 'usage',
     ...(lines.length > 0 && { output: lines.join('\n'), isOwnOutput: true }),
-    hint: adviseOnEntries(missing),
+    hint: adviseOnTargets(missing.map(({ target }) => target)),
   });
-}
-
-export function adviseOnEntries(missing: readonly MissingEntry[]): string {
-  const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
-  const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Check the suggestion, and replace any TODO. ${OTHERS}.`;
-  return [...new Set([...(lines.length > 0 ? [paste] : []), ...mends])].join(' ');
 }
 
 /** Names these places, for errors that they may have caused. */
@@ -54,19 +42,7 @@ export const describeMissing = (missing: readonly MissingEntry[]): string =>
   `${missing.some(({ mend }) => mend === undefined) ? 'there is no restore target for' : 'this machine has no usable copy of'} ${missing.map(({ text }) => text).join(', ')}`;
 
 /** For a list of what a drill needs. */
-export function describeEntry({ line, mend = '', place, proposal }: MissingEntry): string {
-  if (line === undefined) return mend;
-  const isPath = place === undefined || place.kind === 'bind';
-  const others = Object.entries(CHOICES)
-    .filter(([kind]) => !(kind in proposal) && (isPath || kind !== 'project'))
-    .map(([, text]) => text);
-  const steps = Object.entries(PLACEHOLDERS)
-    .filter(([placeholder]) => Object.values(proposal).includes(placeholder))
-    .map(([placeholder, value]) => `, and replace ${placeholder} with ${value}`);
-  const note =
-    proposal.empty === undefined ? '' : ' The text after `empty:` is your reason for starting without data.';
-  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}.${note} Or use the value ${others.join(', or ')}.`;
-}
+export const describeEntry = ({ target }: MissingEntry): string => adviseOnTarget(target);
 
 /** @param stored paths in the newest backup, by the names of the places @param taken the keys that `restore` has */
 export const proposeEntries = (
@@ -84,19 +60,16 @@ export const proposeEntries = (
     const users = stack.services
       .filter(({ fullName }) => services.includes(fullName))
       .map((user) => user.name);
-    // Such a name begins with the service.
-    const who =
-      place?.kind === 'anonymous' || users.length === 0
-        ? []
-        : [`used by ${users.length === 1 ? 'service' : 'services'} ${users.join(' and ')}`];
-    const known = [...who, ...(why === undefined ? [] : [why])].join(', but ');
     const proposal = likelyEntry(one, stored.get(one.name));
-    return {
-      ...one,
-      proposal,
-      text: known === '' ? name : `${name} (${known})`,
-      line: mend === undefined ? yamlLine({ [name]: proposal }) : undefined,
+    const target = {
+      name,
+      // Such a name begins with the service.
+      services: place?.kind === 'anonymous' ? [] : users,
+      isBindMount: place === undefined || place.kind === 'bind',
+      ...(why !== undefined && { why }),
+      ...(mend === undefined ? { proposal } : { mend }),
     };
+    return { ...one, target, proposal, text: describeTarget(target), line: lineOf(target) };
   });
 
 /** What begins with `TODO-` has to be filled in: a drill does not start with it. */

@@ -19,6 +19,7 @@ import {
   type ProjectPath,
   readProject,
 } from '../../../project/mounts/project.ts';
+import { describeUnknownClone, MEND, WHY } from './wording.ts';
 
 /** A place that nothing brings back yet. */
 export interface PlaceWithoutEntry {
@@ -86,7 +87,7 @@ async function sortStack(
   const { withoutEntry, along, elsewhere } = await sortKept(context);
   const { ofProject, missing } = await bring(along, elsewhere, context);
   const isUnsure = project.doubt !== undefined && ofProject.length > 0;
-  const remark = `project files are taken from this machine, because git cannot list what a fresh clone contains (${project.doubt})`;
+  const remark = describeUnknownClone(project.doubt);
   return { withoutEntry: [...withoutEntry, ...missing], ofProject, remarks: isUnsure ? [remark] : [] };
 }
 
@@ -139,7 +140,7 @@ function whyOnlyDatabase({ service, path }: KeptPlace, { targets }: SortContext)
   const [file] = targets.flatMap((one) =>
     one.kind === 'dump' && one.service === service && one.file?.mountedAt === path ? one.file.path : [],
   );
-  return file && `its restore target has only ${file}, and no file beside it`;
+  return file && WHY.onlyDatabase(file);
 }
 
 /** Finds what the lab gets of the project, and what a fresh clone lacks of it. */
@@ -193,10 +194,10 @@ function describeMounted(
   const isUnchanged = files.every(({ otherIn }) => otherIn === undefined);
   const isCommitted = files.length > 0 && lacks.length === 0 && isUnchanged && hasContent(mounted);
   const facts: readonly (readonly [boolean, string])[] = [
-    [isInside && type === undefined, 'the path does not exist on this machine'],
-    [isInside && files.length === 0 && lacks.length > 0, 'it is not in git'],
-    [type === 'file' && !isUnchanged, 'it has changed since the last commit'],
-    [lacks.length > 0, 'some of its files are not in git'],
+    [isInside && type === undefined, WHY.absent],
+    [isInside && files.length === 0 && lacks.length > 0, WHY.notInGit],
+    [type === 'file' && !isUnchanged, WHY.changed],
+    [lacks.length > 0, WHY.partlyInGit],
   ];
   return {
     mounted,
@@ -215,8 +216,8 @@ async function findMissing({ path, real, type, clone, except }: ProjectPath): Pr
     return [
       {
         name: path,
-        why: 'the path does not exist on this machine',
-        mend: 'Create the missing file or directory, with the contents that the service needs.',
+        why: WHY.absent,
+        mend: MEND.absent,
       },
     ];
   const asMounted = (one: string): string => join(path, relative(real, one));
@@ -231,12 +232,12 @@ async function findMissing({ path, real, type, clone, except }: ProjectPath): Pr
   return [
     ...empty.map((one) => ({
       name: asMounted(one),
-      why: 'the Git submodule is not checked out',
-      mend: 'Run `git submodule update --init --recursive` before the drill.',
+      why: WHY.submodule,
+      mend: MEND.submodule,
     })),
     ...lacks.map((one) => ({
       name: asMounted(one),
-      why: 'it is not in git, so a fresh clone lacks it',
+      why: WHY.notInClone,
     })),
     ...locked.flat(),
   ].filter(({ name }) => isOwn(name));

@@ -1,12 +1,14 @@
 // Says how much a data store has, after a tool or a runbook has restored it: both may restore nothing, and end without an error.
 import type { Check, Observation } from '../../../model/check.ts';
 import type { Counted } from '../../../model/contents.ts';
+import { observed, unproven } from '../../../model/observation.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { databaseOf, runsSql } from '../../../databases/recognise.ts';
 import { countRestored } from '../production/count-restored.ts';
 import { countedServices } from './counted-services.ts';
 import { unlessEmptyInProduction } from './empty-in-production.ts';
 import type { RestoredStacks } from './restored.ts';
+import { describeAmount, DOES_NOT_PROVE, found, nameStoreCheck } from './wording/counted-data.ts';
 
 export function storesHaveData(restored: RestoredStacks): Check[] {
   const { targets, servers, data } = restored;
@@ -17,7 +19,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
     return checkOf(target.name, async () =>
       uncounted === undefined
         ? judge(restored, target, counted)
-        : { unproven: `the data that was restored to "${target.name}" could not be counted: ${uncounted}` },
+        : unproven(found('data-store-not-counted', { subject: target.name, error: uncounted })),
     );
   });
   const ofRunbook = countedServices(restored)
@@ -36,9 +38,9 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
 const checkOf = (name: string, observe: () => Promise<Observation>): Check => ({
   kind: 'store-has-data',
   subject: name,
-  name: `${name}: the restored database contains data`,
+  name: nameStoreCheck(name),
   required: false,
-  doesNotProve: 'that it has all that production had',
+  doesNotProve: DOES_NOT_PROVE,
   covers: [],
   observe,
 });
@@ -52,9 +54,10 @@ function judge(
   const { kind = 'tables', unit = 'rows' } = database?.count ?? {};
   const numbers = Object.values(amounts[kind] ?? {});
   const all = numbers.reduce((sum, one) => sum + one, 0);
-  return unlessEmptyInProduction(restored, name, {
+  const seen = observed({
     compared: Math.max(1, numbers.length),
-    differences: all > 0 ? [] : [`${name}: ${database?.name} has no ${unit}`],
-    detail: `${all.toLocaleString('en')} ${unit}`,
+    differences: all > 0 ? [] : [found('data-store-empty', { subject: name, server: database?.name, unit })],
+    detail: describeAmount(all, unit),
   });
+  return unlessEmptyInProduction(restored, name, seen);
 }

@@ -1,41 +1,34 @@
 // The check that the drill says for each place with data what brings it back.
-import { advised } from '../../../model/advised-text.ts';
-import { type Check, notChecked } from '../../../model/check.ts';
-import { count } from '../../../support/count.ts';
-import { adviseOnEntries, describeEntry } from '../../locate/origins/missing-entries.ts';
+import type { Check } from '../../../model/check.ts';
+import { notChecked, observed, unproven } from '../../../model/observation.ts';
+import { found as foundInOrigins } from '../../locate/origins/wording.ts';
 import { findKept } from '../../../project/mounts/kept.ts';
 import type { RestoredStacks } from './restored.ts';
+import { describePass, DOES_NOT_PROVE, found, NAME } from './wording/every-place.ts';
 
 export const everyPlaceHasEntry = ({
   session,
   runbook,
 }: Pick<RestoredStacks, 'session' | 'runbook'>): Check => ({
   kind: 'places-have-entries',
-  name: 'every volume and bind mount has a restore target',
+  name: NAME,
   required: true,
-  doesNotProve: 'that there is no other volume: an image may declare volumes that no compose file names',
+  doesNotProve: DOES_NOT_PROVE,
   covers: [],
   async observe() {
-    if (runbook) return notChecked('the runbook decides what is restored');
+    if (runbook) return notChecked(found('restore-targets-left-to-runbook'));
     const { missingEntries, stacks, leftOut } = session;
-    if (!missingEntries) return { unproven: 'volumes and bind mounts were not inspected' };
+    if (!missingEntries) return unproven(found('mounts-not-inspected'));
     if (missingEntries.length === 0) {
       const { length } = stacks.flatMap((stack) =>
         findKept({ ...stack, services: stack.services.filter(({ fullName }) => !leftOut.has(fullName)) }),
       );
       return length === 0
-        ? notChecked('no service of the drill has a volume or bind mount')
-        : {
-            compared: length,
-            differences: [],
-            detail: count(length, 'volume or bind mount', 'volumes and bind mounts'),
-          };
+        ? notChecked(found('no-volumes-or-bind-mounts'))
+        : observed({ compared: length, differences: [], detail: describePass(length) });
     }
-    const [first, second] = missingEntries;
-    const advice = first && !second ? describeEntry(first) : adviseOnEntries(missingEntries);
-    const texts = missingEntries.map(({ text }) => text).join(', ');
-    return {
-      unproven: advised(`the drill has no restore target for ${texts}`, advice),
-    };
+    const targets = missingEntries.map(({ target }) => target);
+    const subject = targets.length === 1 ? targets[0]?.name : undefined;
+    return unproven(foundInOrigins('restore-target-missing', { subject, targets }));
   },
 });

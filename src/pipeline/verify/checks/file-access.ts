@@ -3,9 +3,8 @@
 import type { ServiceContainer } from '../baseline/volumes/service-containers.ts';
 import { readProcessUser, readVolumeFacts, type VolumeFacts } from '../baseline/volumes/volume-facts.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
-import { advised } from '../../../model/advised-text.ts';
-import { type Check, notChecked, type Observation } from '../../../model/check.ts';
-import { count } from '../../../support/count.ts';
+import type { Check, Observation } from '../../../model/check.ts';
+import { type Listed, notChecked, observed, unproven } from '../../../model/observation.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { asWritten } from '../../../project/compose/names.ts';
 import { runsSql } from '../../../databases/recognise.ts';
@@ -13,6 +12,7 @@ import { servicesOf, type Session } from '../../deploy/session.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { listOfService } from '../../../lab/swarm/service/containers.ts';
 import type { RestoredStacks } from './restored.ts';
+import { describePass, DOES_NOT_PROVE, found, NAME } from './wording/file-access.ts';
 
 /** A service with a volume or a folder of the node. */
 interface Use {
@@ -42,21 +42,20 @@ export function filesCanBeUsed(restored: RestoredStacks): Check[] {
   return [
     {
       kind: 'file-access',
-      name: 'the services can use their files',
+      name: NAME,
       required: true,
-      doesNotProve: 'that they can use each file, or that a service can whose first process is root',
+      doesNotProve: DOES_NOT_PROVE,
       covers: [],
       async observe() {
         const uses = (await Promise.all(services.map((one) => listUses(session, one))))
           .flat()
           .filter(isRestored);
-        if (uses.length === 0) return notChecked('no service that mounts the restored files has started');
+        if (uses.length === 0) return notChecked(found('file-access-no-service-started'));
         const places = [...groupBy(uses, ({ source }) => source)].filter(([, own]) => canBeDenied(own));
-        if (places.length === 0)
-          return notChecked('the services start as root, so file permissions do not restrict them');
+        if (places.length === 0) return notChecked(found('file-access-services-are-root'));
         const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
         const judged = seen.filter((one) => one !== undefined);
-        if (judged.length === 0) return notChecked('the restored volumes are empty, or only root reads them');
+        if (judged.length === 0) return notChecked(found('file-access-nothing-to-test'));
         return summarise(judged.flat(), judged.length);
       },
     },
@@ -93,11 +92,8 @@ async function listUses({ swarm }: Session, service: ServiceFacts): Promise<Use[
   return [];
 }
 
-interface Objection {
-  readonly text: string;
-  /** `remark`: only some of the files. `doubt`: the service may only read them. */
-  readonly is: 'fault' | 'doubt' | 'remark';
-}
+/** A `remark` is about only some of the files. With a `doubt`, the service may only read them. */
+type Objection = Listed;
 
 /** Where one service writes and another one reads, it is enough that one can. @returns undefined if nothing could have been denied */
 async function judgePlace(
@@ -111,16 +107,20 @@ async function judgePlace(
       facts: use.user && (await readVolumeFacts(use.container, source, use.user)),
     })),
   );
-  const name = asWritten(source, session.stacks);
-  const say = ({ service, user = [] }: Use, what: 'read' | 'write to', { owner }: VolumeFacts): string =>
-    `service ${service.name} runs as ${user.slice(0, 2).join(':')}, and cannot ${what} any file or folder of ${name}, ${owner.split(':')[0] === user[0] ? 'because the restored permissions forbid it' : `which was restored with the owner ${owner}`}`;
+  const subject = asWritten(source, session.stacks);
+  const denial = ({ service, user = [] }: Use, { owner }: VolumeFacts) => ({
+    subject,
+    service: service.name,
+    user: user.slice(0, 2).join(':'),
+    ...(owner.split(':')[0] !== user[0] && { owner }),
+  });
   if (!seen.some(({ facts }) => facts?.entries)) return undefined;
   const [first] = seen;
   if (
     first?.facts &&
     seen.every(({ facts }) => facts && facts.entries > 0 && facts.unreadable === facts.entries)
   )
-    return [{ text: say(first, 'read', first.facts), is: 'fault' }];
+    return [{ ...found('service-cannot-read-files', denial(first, first.facts)), is: 'fault' }];
   if (targets.some((one) => one.kind === 'files' && one.source === source && one.isReadOnly))
     return seen.every(({ facts }) => facts) ? [] : undefined;
   const writers = seen.filter(({ mayWrite }) => mayWrite);
@@ -130,34 +130,29 @@ async function judgePlace(
   if (writers.some((one) => one.facts?.unwritable !== one.facts?.entries))
     return [
       {
-        text: `${writer.service.name} can't write ${facts.unwritable} of ${facts.entries} files and directories of ${name}`,
+        ...found('service-cannot-write-some-files', {
+          subject,
+          service: writer.service.name,
+          unwritableFiles: facts.unwritable,
+          files: facts.entries,
+        }),
         is: 'remark',
       },
     ];
   const hasDatabase = targets.some((one) => one.kind === 'dump' && one.file?.volume === source);
-  const text = say(writer, 'write to', facts);
-  return [
-    hasDatabase
-      ? { text, is: 'fault' }
-      : { text: `${text}. The drill cannot tell whether the service needs to write there`, is: 'doubt' },
-  ];
+  const finding = found('service-cannot-write-files', { ...denial(writer, facts), mustWrite: hasDatabase });
+  return [{ ...finding, is: hasDatabase ? 'fault' : 'doubt' }];
 }
 
 function summarise(objections: readonly Objection[], compared: number): Observation {
-  const textsOf = (kind: Objection['is']): string[] =>
-    objections.flatMap(({ text, is }) => (is === kind ? text : []));
-  const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
-  if (faults.length === 0 && doubts.length > 0)
-    return {
-      unproven: advised(
-        doubts.join('; '),
-        'Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`. If the service only reads the files, mount them with :ro, or add `read-only: true` to their restore target',
-      ),
-    };
-  return {
+  const only = (kind: Objection['is']): Objection[] => objections.filter(({ is }) => is === kind);
+  const [faults, doubts, remarks] = [only('fault'), only('doubt'), only('remark')];
+  if (faults.length === 0 && doubts.length > 0) return unproven(doubts);
+  return observed({
     compared,
     differences: faults,
-    ...(faults.length === 0 && { detail: `tested as the services' users in ${count(compared, 'volume')}` }),
-    excluded: textsOf('remark').map((what) => ({ what, count: 1 })),
-  };
+    ...(faults.length === 0 && { detail: describePass(compared) }),
+    excluded: remarks.map(({ text }) => ({ what: text, count: 1 })),
+    remarks,
+  });
 }

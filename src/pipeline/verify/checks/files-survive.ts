@@ -1,34 +1,41 @@
 // The check that the files from which the services have started would still be there without this machine.
-import { advised } from '../../../model/advised-text.ts';
-import { type Check, notChecked } from '../../../model/check.ts';
-import { adviseOnCopies, describeCopy, isLost } from '../../locate/copies/describe.ts';
-import type { FileWithCopy } from '../../locate/copies/find-copies.ts';
+import type { Check } from '../../../model/check.ts';
+import { withAdvice } from '../../../model/finding.ts';
+import { notChecked, observed, unproven } from '../../../model/observation.ts';
+import { type FileWithCopy, isLost } from '../../locate/copies/find-copies.ts';
+import {
+  adviseOnCopies,
+  describeCopies,
+  DOES_NOT_PROVE,
+  findingOfCopy,
+  found,
+  NAME,
+} from '../../locate/copies/wording.ts';
 
 export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>): Check => ({
   kind: 'files-survive',
-  name: 'secret files are backed up or kept elsewhere',
+  name: NAME,
   required: true,
-  doesNotProve: 'that git is pushed, or that the backup and its password are on another machine',
+  doesNotProve: DOES_NOT_PROVE,
   covers: [],
   async observe() {
     const files = await findCopies();
     const lost = files.filter(isLost);
-    if (lost.length > 0)
-      return { unproven: advised(lost.map(describeCopy).join('; '), adviseOnCopies(lost)) };
-    const detail = files.map(describeCopy).join('; ');
+    if (lost.length > 0) {
+      const doubts = lost.flatMap((file) => findingOfCopy(file) ?? []);
+      return unproven(doubts, { detail: withAdvice({ text: describeCopies(lost) }, adviseOnCopies(lost)) });
+    }
     const findings = files
-      .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
-      .map((file) => ({ is: 'remark' as const, text: advised(describeCopy(file), adviseOnCopies([file])) }));
-    const compared = files.filter(({ hasSecrets, copy }) => hasSecrets && copy.is !== 'stated').length;
-    const withSecrets = files
-      .filter(({ hasSecrets }) => hasSecrets)
-      .map(describeCopy)
-      .join('; ');
-    return compared === 0
-      ? {
-          ...notChecked(withSecrets || 'no secrets were found in the local files that the services need'),
-          findings,
-        }
-      : { compared, differences: [], detail, findings };
+      .flatMap((file) => findingOfCopy(file) ?? [])
+      .map((one) => ({ ...one, is: 'remark' as const }));
+    const withSecrets = files.filter(({ hasSecrets }) => hasSecrets);
+    const stated = withSecrets.flatMap(({ name, copy }) =>
+      copy.is === 'stated' ? { name, ciSecret: copy.ciSecret } : [],
+    );
+    const compared = withSecrets.length - stated.length;
+    if (compared > 0) return observed({ compared, differences: [], detail: describeCopies(files), findings });
+    const reason =
+      stated.length > 0 ? found('file-copies-unverifiable', { files: stated }) : found('no-secret-files');
+    return notChecked(reason, { findings });
   },
 });

@@ -1,40 +1,32 @@
 // Finds files that a tar may have put one folder too deep: `tar czf uploads.tar.gz uploads` has the folder itself, and so would the volume.
 import { posix } from 'node:path';
-import { advised, withCases } from '../../../model/advised-text.ts';
 import type { Check } from '../../../model/check.ts';
+import { unproven } from '../../../model/observation.ts';
 import type { StoredItem } from '../../../sources/store.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { FilesTarget } from '../../../project/drill-file/targets.ts';
 import type { Arrived } from '../../restore/files.ts';
 import { folderOfPlace, OF_TOOLS } from '../../locate/search/top-folder.ts';
 import type { RestoredStacks } from './restored.ts';
+import { DOES_NOT_PROVE, found, nameCheck } from './wording/folder-of-tar.ts';
 
 /** The application may look in either place: no fact decides, so the author of the drill does. Returns a check for each such tar. */
-export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[] =>
-  found.stored.flatMap(({ target, item, mounted }) => {
+export const tarsAreInPlace = ({ found: { stored }, data, session }: RestoredStacks): Check[] =>
+  stored.flatMap(({ target, item, mounted }) => {
     if (target.kind !== 'files' || target.forRunbook || mounted) return [];
     const entry = data.entries.get(target.name);
     const folder = folderInTar(target, item, entry?.kind === 'files' ? entry : undefined, session);
     if (folder === undefined) return [];
     const { name, path, source } = target;
-    const mount = source.startsWith('/') ? 'bind mount' : 'volume';
+    const nested = { subject: name, archive: path, directory: folder, isBindMount: source.startsWith('/') };
     return {
       kind: 'tar-in-place',
       subject: name,
-      name: `${name}: the files are where the application looks`,
+      name: nameCheck(name),
       required: true,
-      doesNotProve: 'that the application reads them',
+      doesNotProve: DOES_NOT_PROVE,
       covers: [],
-      observe: async () => ({
-        unproven: advised(
-          `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          withCases(
-            `In production, run \`ls\` at the top of this ${mount}, and then edit the restore target in the drill file`,
-            `If \`ls\` shows only the directory \`${folder}/\`, the restore is correct. Silence this message with a trailing slash: \`{ files: ${path}/ }\`.`,
-            `If \`ls\` shows the data itself, the restore is too deep. Fix it with \`{ files: ${path}/${folder} }\``,
-          ),
-        ),
-      }),
+      observe: async () => unproven(found('archive-possibly-nested', nested)),
     };
   });
 

@@ -1,20 +1,22 @@
 // The check that keeps "Restored" from covering a volume that was left empty.
 import type { Check } from '../../../model/check.ts';
+import { unproven } from '../../../model/observation.ts';
 import type { RestoredStacks } from './restored.ts';
+import { DOES_NOT_PROVE, found, NAME } from './wording/gaps.ts';
 
 /** Returns a required check that is unproven, or none if every gap is declared. */
 export function allDataIsRestored({ gaps = [] }: Pick<RestoredStacks, 'gaps'>): Check[] {
   const open = gaps.filter(({ isDeclared }) => !isDeclared);
   if (open.length === 0) return [];
-  const unproven = open.map(({ name, reason }) => `${name} was not restored: ${reason}`).join('; ');
+  const doubts = open.map(({ name, reason }) => found('data-not-restored', { subject: name, reason }));
   return [
     {
       kind: 'all-data-restored',
-      name: 'all data is restored',
+      name: NAME,
       required: true,
-      doesNotProve: 'that the backup has no further data under other names',
+      doesNotProve: DOES_NOT_PROVE,
       covers: [],
-      observe: async () => ({ unproven }),
+      observe: async () => unproven(doubts),
     },
   ];
 }

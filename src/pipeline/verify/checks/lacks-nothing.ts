@@ -1,20 +1,29 @@
 // Checks for what no comparison shows, since each backup before was the same: a part that is empty, only a link, or in the backup and not restored.
 import { posix } from 'node:path';
 import { runInVolume } from '../../../lab/containers/volume.ts';
-import { advised } from '../../../model/advised-text.ts';
-import type { Check } from '../../../model/check.ts';
-import { count } from '../../../support/count.ts';
-import { excuse } from '../application/findings.ts';
+import type { Check, Observation } from '../../../model/check.ts';
+import { type Finding, joinMessages, withAdvice } from '../../../model/finding.ts';
+import { observed, unproven } from '../../../model/observation.ts';
+import { asInProduction } from '../application/excuse.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import { homeOf, servicesOf } from '../../deploy/session.ts';
 import type { FilesTarget, Target } from '../../../project/drill-file/targets.ts';
-import { adviseOnEmpty, findEmptyParts } from '../../locate/origins/came-back-empty.ts';
+import { findEmptyParts } from '../../locate/origins/came-back-empty.ts';
+import { adviseOnEmpty, found as foundInOrigins } from '../../locate/origins/wording.ts';
 import { isPerTask } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { type Tops, topsOf } from '../../locate/top-folders.ts';
-import { adviseOnUnused, describeUnused } from '../../locate/unused.ts';
+import { found as foundInBackup } from '../../locate/wording/unused.ts';
 import { isAsInProduction } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
+import {
+  ALL_IS_USED,
+  found,
+  LINKS_DO_NOT_PROVE,
+  nameLinksCheck,
+  nameReplicasCheck,
+  NOTHING_IS_EMPTY,
+} from './wording/lacks-nothing.ts';
 
 /** Returns a check only where something is open. */
 export const lacksNothing = (restored: RestoredStacks, context?: CheckContext): Check[] => [
@@ -24,33 +33,42 @@ export const lacksNothing = (restored: RestoredStacks, context?: CheckContext): 
   ...replicasHaveData(restored),
 ];
 
-const unproven = (check: Pick<Check, 'kind' | 'subject' | 'name' | 'required'>, reason: string): Check => ({
+const unprovenCheck = (
+  check: Pick<Check, 'kind' | 'subject' | 'name' | 'required'>,
+  doubt: Finding,
+): Check => ({
   ...check,
   doesNotProve: '',
   covers: [],
-  observe: async () => ({ unproven: reason }),
+  observe: async () => unproven(doubt),
 });
 
-function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefined {
+function topsIn({ data, found: { stored } }: RestoredStacks, target: Target): Tops | undefined {
   const entry = data.entries.get(target.name);
   if (target.kind === 'files') return entry?.kind === 'files' ? entry.tops : undefined;
-  const { item } = found.stored.find((one) => one.target.name === target.name) ?? {};
+  const { item } = stored.find((one) => one.target.name === target.name) ?? {};
   return target.kind === 'load' && item?.kind === 'directory' ? topsOf(item.entries) : undefined;
 }
 
-function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
-  if (target.kind === 'empty')
-    return `nothing was restored to ${name}, because \`swarm-drill init\` found no data for it in the backup. You have not yet confirmed that it should be empty`;
-  return tops?.hasFiles && !tops.hasData
-    ? `all files in ${name} are empty (0 bytes) after the restore`
-    : `${name} is empty after the restore`;
+function codeOfEmpty(target: Target, tops: Tops | undefined) {
+  if (target.kind === 'empty') return 'empty-volume-unconfirmed';
+  return tops?.hasFiles && !tops.hasData ? 'restored-files-all-empty' : 'restored-volume-empty';
 }
 
-const joinTexts = (parts: readonly { readonly text: string }[]): string =>
-  parts.map(({ text }) => text).join('; ');
+/** The report has one remark for all parts, and each part is a reason. */
+function excuseAll(parts: readonly Finding[]): Observation {
+  const plain = parts.map(({ advice: _, ...one }) => one);
+  const remarks = plain.map((one) => ({ ...asInProduction(one), text: one.text }));
+  const findings = plain.slice(0, 1).map((first) => {
+    const { text, is } = asInProduction({ ...first, ...joinMessages(plain) });
+    return { text, is };
+  });
+  return { ...observed({ compared: parts.length, differences: [], remarks }), findings };
+}
 
 function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {
   const { targets, session } = restored;
+  const isTypeScript = context?.isTypeScript ?? false;
   const parts = targets.flatMap((target) => {
     const tops = topsIn(restored, target);
     const arrived = restored.data.entries.get(target.name);
@@ -58,13 +76,13 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
       name,
       entry: target.name,
       hasFailed: arrived?.kind === 'files' && arrived.compared === 0,
-      text: describeEmpty(name, target, tops),
+      finding: foundInOrigins(codeOfEmpty(target, tops), { subject: name, isTypeScript }),
     }));
   });
   if (parts.length === 0) return [];
   const check: Check = {
     kind: 'places-have-data',
-    name: 'no restored volume is empty',
+    name: NOTHING_IS_EMPTY,
     required: true,
     doesNotProve: '',
     covers: [],
@@ -73,17 +91,11 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
       const all = parts.filter((_, index) => !matches[index]);
       // A target without any file has already failed `files-arrived`. Next to others, it would only be repeated.
       const open = all.every(({ hasFailed }) => hasFailed) ? all : all.filter(({ hasFailed }) => !hasFailed);
-      if (open.length > 0)
-        return {
-          unproven: advised(
-            joinTexts(open),
-            adviseOnEmpty(
-              open.map(({ name }) => name),
-              context,
-            ),
-          ),
-        };
-      return { compared: parts.length, differences: [], findings: [excuse(joinTexts(parts))] };
+      if (open.length === 0) return excuseAll(parts.map(({ finding }) => finding));
+      const doubts = open.map(({ finding }) => finding);
+      const names = open.map(({ name }) => name);
+      const { text } = joinMessages(doubts);
+      return unproven(doubts, { detail: withAdvice({ text }, adviseOnEmpty(names, context)) });
     },
   };
   return [check];
@@ -96,9 +108,9 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
     .map(({ name, source, services }) => ({
       kind: 'links-lead-to-data',
       subject: name,
-      name: `${name}: its symlinks point to restored data`,
+      name: nameLinksCheck(name),
       required: true,
-      doesNotProve: 'that symlinks below its top level resolve',
+      doesNotProve: LINKS_DO_NOT_PROVE,
       covers: [],
       async observe() {
         const { session } = restored;
@@ -115,13 +127,8 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
             ? !OF_IMAGES.test(link) && !mounted.some((path) => isWithin(link, path))
             : posix.normalize(link).startsWith('..');
         const { length } = links.filter(isLost);
-        if (length === 0) return { compared: links.length, differences: [] };
-        return {
-          unproven: advised(
-            `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored`,
-            'To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data',
-          ),
-        };
+        if (length === 0) return observed({ compared: links.length, differences: [] });
+        return unproven(found('symlink-data-not-restored', { subject: name, symlinks: length }));
       },
     }));
 
@@ -131,14 +138,12 @@ const OF_IMAGES = /^\/(?:usr|etc|dev|proc|app|lib)\//;
 function allIsUsed({ found: { unused = [] } }: RestoredStacks): Check[] {
   const [first] = unused;
   if (!first) return [];
-  const reason = `no restore target covers ${unused.slice(0, SHOWN_UNUSED).map(describeUnused).join(', ')}`;
-  const more = unused.length > SHOWN_UNUSED ? ` and ${unused.length - SHOWN_UNUSED} more` : '';
-  return [
-    unproven(
-      { kind: 'backup-all-used', name: 'everything in the backup is restored', required: first.isNeeded },
-      advised(`${reason}${more}`, `In the drill file, ${adviseOnUnused(first)}`),
-    ),
-  ];
+  const doubt = foundInBackup('backup-data-unused', {
+    unused: unused.slice(0, SHOWN_UNUSED).map(({ pattern, data }) => ({ pattern, ...data })),
+    more: Math.max(0, unused.length - SHOWN_UNUSED),
+    fix: first.advice,
+  });
+  return [unprovenCheck({ kind: 'backup-all-used', name: ALL_IS_USED, required: first.isNeeded }, doubt)];
 }
 
 const SHOWN_UNUSED = 10;
@@ -156,20 +161,11 @@ const replicasHaveData = ({ session, targets }: RestoredStacks): Check[] =>
           (mode === 'global' || (replicas > 1 && isPerTask(String(volume.fields['name'])))),
       );
       if (!isRestored || !isLocal || !service) return [];
-      const each = service.mode === 'global' ? 'each node' : `each of its ${service.replicas} tasks`;
-      const reason = advised(
-        `${service.name} has a separate volume for ${each}, but the drill restored only one of them`,
-        'If the volumes differ in production, back up each of them',
-      );
+      const tasks = service.mode === 'global' ? undefined : service.replicas;
       const subject = nameOf(volume, session.stacks);
-      return unproven(
-        {
-          kind: 'replicas-have-data',
-          subject,
-          name: `${subject}: each replica has its data`,
-          required: false,
-        },
-        reason,
+      return unprovenCheck(
+        { kind: 'replicas-have-data', subject, name: nameReplicasCheck(subject), required: false },
+        found('replica-volumes-not-restored', { subject: service.name, tasks }),
       );
     }),
   );

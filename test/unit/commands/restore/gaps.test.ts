@@ -10,7 +10,7 @@ const open: Gap = { name: 'radio', isDeclared: false, reason: 'it has no entry',
 test('a gap leaves a required check unproven', async () => {
   const [check] = allDataIsRestored({ gaps: [declared, open] });
   expect(check?.required).toBe(true);
-  expect(await check?.observe()).toEqual({ unproven: 'radio was not restored: it has no entry' });
+  expect(await check?.observe()).toMatchObject({ unproven: 'radio was not restored: it has no entry' });
 });
 
 test('a declared gap adds no check', () => {

@@ -1,0 +1,26 @@
+// The words of the checks for what no comparison shows. Those for empty and unused data are in locate/.
+import { defineFindings } from '../../../../model/finding.ts';
+import { count } from '../../../../support/count.ts';
+
+export const found = defineFindings({
+  'symlink-data-not-restored': ({ subject, symlinks }: { subject: string; symlinks: number }) => ({
+    text: `${subject} has ${count(symlinks, 'symlink')} to data outside the restored directory, and that data was not restored`,
+    advice:
+      'To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data',
+  }),
+  // A global service has no number of tasks.
+  'replica-volumes-not-restored': ({ subject, tasks }: { subject: string; tasks?: number | undefined }) => ({
+    text: `${subject} has a separate volume for ${tasks === undefined ? 'each node' : `each of its ${tasks} tasks`}, but the drill restored only one of them`,
+    advice: 'If the volumes differ in production, back up each of them',
+  }),
+});
+
+export const NOTHING_IS_EMPTY = 'no restored volume is empty';
+
+export const ALL_IS_USED = 'everything in the backup is restored';
+
+export const nameLinksCheck = (name: string): string => `${name}: its symlinks point to restored data`;
+
+export const LINKS_DO_NOT_PROVE = 'that symlinks below its top level resolve';
+
+export const nameReplicasCheck = (volume: string): string => `${volume}: each replica has its data`;
