@@ -32,9 +32,16 @@ const KNOWN = /^(com\.docker\..*|type|max-size|max-file)$/;
  * out, the engine's default is shown. Values that may be secret are `…`.
  */
 export const listDifferences = (before: unknown, after: unknown): string[] =>
-  differencesAt([], before, after);
+  differencesAt([], before, after).map(({ field, difference }) => `${field}: ${difference}`);
 
-function differencesAt(path: readonly string[], before: unknown, after: unknown): string[] {
+export type FieldDifference = {
+  /** Such as `.Mode.Replicated`; empty if the values are no objects. */
+  readonly field: string;
+  /** Such as `was 1, is 2`. */
+  readonly difference: string;
+};
+
+function differencesAt(path: readonly string[], before: unknown, after: unknown): FieldDifference[] {
   if (isObject(before) && isObject(after))
     return [...new Set([...Object.keys(before), ...Object.keys(after)])].flatMap((key) =>
       differencesAt([...path, key], before[key], after[key]),
@@ -45,14 +52,15 @@ function differencesAt(path: readonly string[], before: unknown, after: unknown)
   const place = path.map((key) => `.${key}`).join('');
   const changes = compareByName(field, before, after);
   const more = changes.length > MOST_NAMES ? [`and ${changes.length - MOST_NAMES} more`] : [];
-  if (changes.length > 0) return [`${place}: ${[...changes.slice(0, MOST_NAMES), ...more].join('; ')}`];
+  if (changes.length > 0)
+    return [{ field: place, difference: [...changes.slice(0, MOST_NAMES), ...more].join('; ') }];
   const own = path.reduce(ownTextIn, undefined);
   const show = (side: unknown, other?: string): string =>
     toStableText(withoutOwnText(side ?? defaultAt(path.join('.')), own, other), field);
   const [one, other] = [show(before), show(after, was === 'nothing' ? undefined : was)];
   const from = Math.max(0, firstDifference(one, other) - CONTEXT);
   const then = one === other ? 'the same in another order' : shorten(other, from);
-  return [`${place}: was ${shorten(one, from)}, is ${then}`];
+  return [{ field: place, difference: `was ${shorten(one, from)}, is ${then}` }];
 }
 
 const MOST_NAMES = 5;
@@ -153,13 +161,23 @@ function shorten(text: string, from: number): string {
 
 type ByName = Readonly<Record<string, unknown>>;
 
+export type ObjectChange =
+  | { readonly is: 'missing' | 'new'; readonly name: string }
+  | ({ readonly is: 'changed'; readonly name: string } & FieldDifference);
+
+/** Returns each object that is missing or new, and each field that differs. */
+export const changesBetween = (before: ByName, after: ByName): ObjectChange[] =>
+  [...new Set([...Object.keys(before), ...Object.keys(after)])].flatMap((name): ObjectChange[] => {
+    if (!(name in after)) return [{ is: 'missing', name }];
+    if (!(name in before)) return [{ is: 'new', name }];
+    return differencesAt([], before[name], after[name]).map((one) => ({ is: 'changed', name, ...one }));
+  });
+
 /** Returns one sentence for each object that is missing, new or changed, and for each field that differs. `kind` begins each sentence. */
 export function differencesBetween(kind: string, before: ByName, after: ByName): string[] {
-  const found: string[] = [];
-  for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    if (!(name in after)) found.push(`${kind}: ${name} is missing`);
-    else if (!(name in before)) found.push(`${kind}: ${name} was not there before`);
-    else found.push(...listDifferences(before[name], after[name]).map((path) => `${kind}: ${name}${path}`));
-  }
-  return found;
+  return changesBetween(before, after).map((change) =>
+    change.is === 'changed'
+      ? `${kind}: ${change.name}${change.field}: ${change.difference}`
+      : `${kind}: ${change.name} ${change.is === 'missing' ? 'is missing' : 'was not there before'}`,
+  );
 }

@@ -76,18 +76,35 @@ export const readClusterId = async (prober: Prober, address: string): Promise<st
 export const hostOf = (address: string): string =>
   address.slice(0, address.lastIndexOf(':')).replaceAll(/[[\]]/g, '');
 
-/** Returns a sentence for each node that looks for a manager at another address than these, or knows none. */
-export async function findLostNodes(nodes: readonly Node[], addresses: readonly string[]): Promise<string[]> {
-  const found = nodes.map(async ({ name, engine }) => {
+export interface LostNode {
+  readonly name: string;
+  /** Where it looks for a manager in vain; undefined if it knows none. */
+  readonly address?: string;
+}
+
+/** Returns each node that looks for a manager at another address than these, once for each such address, or knows none. */
+export async function listLostNodes(
+  nodes: readonly Node[],
+  addresses: readonly string[],
+): Promise<LostNode[]> {
+  const found = nodes.map(async ({ name, engine }): Promise<LostNode[]> => {
     const known = ((await engine.info()).Swarm.RemoteManagers ?? []).map(({ Addr }) => hostOf(Addr));
-    const wrong = known.filter((address) => !addresses.includes(address));
-    if (known.length === 0) return [`${name}: knows no manager`];
-    return wrong.map(
-      (address) => `${name}: looks for a manager at ${address}, but no manager has that address`,
-    );
+    if (known.length === 0) return [{ name }];
+    return known.filter((address) => !addresses.includes(address)).map((address) => ({ name, address }));
   });
   return (await Promise.all(found)).flat();
 }
+
+/** Returns `listLostNodes` as reasons of a wait. */
+export const findLostNodes = async (
+  nodes: readonly Node[],
+  addresses: readonly string[],
+): Promise<string[]> =>
+  (await listLostNodes(nodes, addresses)).map(({ name, address }) =>
+    address === undefined
+      ? `${name}: knows no manager`
+      : `${name}: looks for a manager at ${address}, but no manager has that address`,
+  );
 
 async function readCertificate(prober: Prober, address: string, usual: Seconds): Promise<PeerCertificate> {
   const limit = scaled(usual);
