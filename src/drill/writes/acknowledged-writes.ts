@@ -1,8 +1,10 @@
 // Which acknowledged writes must be there after the restore, and which must not. Two random ones are sentinels: that from just before the
 // backup must be restored. That from after it shows whether a restore took its data from anywhere but the backup.
 import type { Check } from '../../model/check.ts';
+import { observed } from '../../model/observation.ts';
 import type { ContinuousWrites } from './continuous-writes.ts';
 import type { Application, Plan } from '../plan.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 type RecoveryPoint = NonNullable<Plan['recoveryPoint']>;
 
@@ -29,9 +31,8 @@ export function acknowledgedWritesPresent(
   present: readonly string[],
   recoveryPoint: RecoveryPoint,
 ): Check[] {
-  const doesNotProve = 'what became of writes that were never acknowledged: they may be there or not';
   const check = (name: string, ids: readonly string[]): Check =>
-    allPresent({ name, doesNotProve }, ids, async () => present);
+    allPresent({ name, doesNotProve: DOES_NOT_PROVE.acknowledged }, ids, async () => present);
   if (recoveryPoint === 'latest') return [check('acknowledged writes present', idsOf(writes))];
   if (!writes.continuous) return [];
   const later = writes.continuous.acknowledged.filter(({ afterRestore }) => afterRestore).map(({ id }) => id);
@@ -43,7 +44,7 @@ export const earlySentinelPresent = (app: Application, ids: readonly string[]): 
   allPresent(
     {
       name: 'sentinel from before the backup present',
-      doesNotProve: 'that all other data is present: the data checks do',
+      doesNotProve: DOES_NOT_PROVE.earlySentinel,
     },
     ids,
     () => app.present(ids),
@@ -58,12 +59,12 @@ const allPresent = (
   required: true,
   covers: [],
   async observe() {
-    const found = new Set(await listPresent());
-    const missing = expected.filter((id) => !found.has(id));
-    return {
+    const present = new Set(await listPresent());
+    const missing = expected.filter((id) => !present.has(id));
+    return observed({
       compared: expected.length,
-      differences: missing.map((id) => `${id}: was acknowledged and is missing`),
-    };
+      differences: missing.map((id) => found('acknowledged-write-missing', { id })),
+    });
   },
 });
 
@@ -74,14 +75,12 @@ export const lateSentinelAsExpected = (
 ): Check => ({
   name: `sentinel from after the backup ${recoveryPoint === 'backup' ? 'absent' : 'present'}`,
   required: true,
-  doesNotProve: 'the exact recovery point: see RPA',
+  doesNotProve: DOES_NOT_PROVE.lateSentinel,
   covers: [],
   async observe() {
     const isPresent = (await app.present([id])).includes(id);
     const isExpected = isPresent === (recoveryPoint === 'latest');
-    const wrong = isPresent
-      ? `${id}: was written after the backup and is present, so the data did not come from the backup`
-      : `${id}: is missing`;
-    return { compared: 1, differences: isExpected ? [] : [wrong] };
+    const wrong = found(isPresent ? 'write-after-backup-present' : 'write-after-backup-missing', { id });
+    return observed({ compared: 1, differences: isExpected ? [] : [wrong] });
   },
 });

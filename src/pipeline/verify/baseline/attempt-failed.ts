@@ -1,5 +1,7 @@
 // A procedure that is known not to work must fail for the known reason.
 import type { Check } from '../../../model/check.ts';
+import { observed } from '../../../model/observation.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /**
  * Returns the check that a procedure which is known not to work failed, and for the known reason.
@@ -12,14 +14,16 @@ export const attemptFailed = (
 ): Check => ({
   name: `fails: ${attempt.what}`,
   required: true,
-  doesNotProve: 'that it fails on other versions of the engine',
+  doesNotProve: DOES_NOT_PROVE.attemptFailed,
   covers: [],
   observe: () =>
-    Promise.resolve({
-      compared: 1,
-      differences: expected.test(attempt.reason)
-        ? []
-        : [`expected it to fail with ${String(expected)}, got: ${attempt.reason}`],
-      detail: attempt.reason,
-    }),
+    Promise.resolve(
+      observed({
+        compared: 1,
+        differences: expected.test(attempt.reason)
+          ? []
+          : [found('attempt-failed-differently', { expected: String(expected), error: attempt.reason })],
+        detail: attempt.reason,
+      }),
+    ),
 });

@@ -1,6 +1,6 @@
 // Compares the restored swarm with the baseline, object by object.
 import type { Aspect } from '../../../model/aspect.ts';
-import { differencesBetween } from '../../../lab/swarm/differences.ts';
+import { changesBetween, type ObjectChange } from '../../../lab/swarm/differences.ts';
 import {
   type Inventory,
   INVENTORY_KINDS,
@@ -8,7 +8,10 @@ import {
   type Objects,
 } from '../../../lab/swarm/inventory.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
-import type { AspectSeen, Check, Observation } from '../../../model/check.ts';
+import type { AspectSeen, Check } from '../../../model/check.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { observed } from '../../../model/observation.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /** Kinds whose objects must be equal after a restore. Tasks have a separate check, and images are not data. */
 export const COMPARED_KINDS = INVENTORY_KINDS.filter((kind) => kind !== 'tasks' && kind !== 'images');
@@ -40,9 +43,9 @@ export const inventoryMatches = (
 ): Check => ({
   name: 'inventory matches',
   required: true,
-  doesNotProve: 'the bytes in volumes, the values of secrets, or that tasks run',
+  doesNotProve: DOES_NOT_PROVE.inventory,
   covers: withoutLost(kinds, loses),
-  observe: async () => compareInventories(baseline, await swarm.inventory(), { kinds, loses }),
+  observe: async () => observed(compareInventories(baseline, await swarm.inventory(), { kinds, loses })),
 });
 
 export const withoutLost = (kinds: readonly InventoryKind[], loses: readonly Aspect[]): InventoryKind[] =>
@@ -50,26 +53,43 @@ export const withoutLost = (kinds: readonly InventoryKind[], loses: readonly Asp
 
 type Listed = Pick<Inventory, 'objects'>;
 
+interface ComparedInventories {
+  readonly compared: number;
+  readonly differences: readonly Finding[];
+  readonly aspects: readonly AspectSeen[];
+}
+
 export function compareInventories(
   baseline: Listed,
   now: Listed,
   { kinds, loses }: Required<InventoryOptions>,
-): Extract<Observation, { readonly compared: number }> {
+): ComparedInventories {
   let compared = 0;
-  const differences: string[] = [];
+  const differences: Finding[] = [];
   const aspects: AspectSeen[] = [replicaCounts(baseline, now)];
   for (const kind of kinds) {
     const before = baseline.objects[kind] ?? {};
     const after = now.objects[kind] ?? {};
     const names = new Set([...Object.keys(before), ...Object.keys(after)]).size;
-    const found = differencesBetween(kind, before, after);
+    const changes = changesBetween(before, after);
     const aspect = ASPECT_OF[kind];
-    if (aspect) aspects.push({ aspect, compared: names, mismatched: found.length });
+    if (aspect) aspects.push({ aspect, compared: names, mismatched: changes.length });
     if (aspect && loses.includes(aspect)) continue;
     compared += names;
-    differences.push(...found);
+    differences.push(...changes.map((change) => toFinding(kind, change)));
   }
   return { compared, differences, aspects };
+}
+
+function toFinding(kind: InventoryKind, change: ObjectChange): Finding {
+  const object = { kind, subject: change.name };
+  if (change.is === 'changed')
+    return found('inventory-object-changed', {
+      ...object,
+      field: change.field,
+      difference: change.difference,
+    });
+  return found(change.is === 'missing' ? 'inventory-object-missing' : 'inventory-object-unexpected', object);
 }
 
 /** Compared apart from the rest of a service: no replicas, no number of replicas and a task on every node are three things. */
@@ -82,6 +102,6 @@ function replicaCounts(before: Listed, after: Listed): AspectSeen {
   return {
     aspect: 'replica counts',
     compared: Object.keys(was).length,
-    mismatched: differencesBetween('mode', was, modes(after)).length,
+    mismatched: changesBetween(was, modes(after)).length,
   };
 }

@@ -3,13 +3,16 @@ import { posix } from 'node:path';
 import type { SecretOrConfig, ServiceSpec } from '../../../lab/engine/api.ts';
 import { bytesOf } from '../../../lab/engine/process.ts';
 import { secretDigest } from '../../../support/sha256.ts';
-import { differencesBetween } from '../../../lab/swarm/differences.ts';
+import { changesBetween, type ObjectChange } from '../../../lab/swarm/differences.ts';
 import type { Objects } from '../../../lab/swarm/inventory.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
-import type { AspectSeen, Check } from '../../../model/check.ts';
+import type { AspectSeen, Check, Exclusion, Observation } from '../../../model/check.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { observed } from '../../../model/observation.ts';
 import { lastLine } from '../../../support/program/command-reason.ts';
 import { withoutTaskFacts } from './rendered-template.ts';
 import { listServiceContainers, type ServiceContainer } from './volumes/service-containers.ts';
+import { describeUnread, DOES_NOT_PROVE, found, type UnreadFile, WHY_UNREAD } from './wording.ts';
 
 /**
  * Returns where tasks of the service have secrets and configs, and the ids of these: a relative path is in /run/secrets, or in the root for
@@ -40,7 +43,7 @@ export async function readMountedFiles(swarm: Swarm): Promise<Objects> {
     const container = containers.find(({ service }) => service === Spec.Name);
     return mountedFilesOf(Spec).map(async ({ path, id }) => [
       `${path} in ${Spec.Name}`,
-      container ? await readDigest(container, path, objects.get(id)) : 'no task runs',
+      container ? await readDigest(container, path, objects.get(id)) : WHY_UNREAD.noTask,
     ]);
   });
   return Object.fromEntries(await Promise.all(digests)) as Objects;
@@ -54,40 +57,62 @@ async function readDigest(
   const { bytes, exitCode, stderr } = await bytesOf(
     await node.engine.containers.startProcess(inspection.Id, ['cat', path], { user: '0' }),
   );
-  if (exitCode !== 0) return `unreadable: exit code ${exitCode}, ${lastLine(stderr) ?? 'no reason'}`;
+  if (exitCode !== 0) return WHY_UNREAD.failed(exitCode, lastLine(stderr));
   // Neither a secret nor a config can be empty: the engine refuses to create one.
-  if (bytes.length === 0) return 'empty';
+  if (bytes.length === 0) return WHY_UNREAD.empty;
   return secretDigest(object?.Spec.Templating ? withoutTaskFacts(bytes, facts) : bytes);
 }
 
 const isDigest = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{64}$/.test(value);
 
+interface ComparedFiles {
+  readonly compared: number;
+  readonly differences: readonly Finding[];
+  readonly unread: readonly UnreadFile[];
+  readonly aspects: readonly AspectSeen[];
+}
+
 /**
  * Compares two results of `readMountedFiles`. What the baseline could not read is excluded: the same reason twice says nothing about the
  * bytes of a file.
  */
-export function compareMounted(baseline: Objects, now: Objects) {
+export function compareDigests(baseline: Objects, now: Objects): ComparedFiles {
   const unread = Object.entries(baseline).filter(([, value]) => !isDigest(value));
   const readable = (files: Objects): Objects =>
     Object.fromEntries(Object.entries(files).filter(([name]) => !unread.some(([one]) => one === name)));
   const [before, after] = [readable(baseline), readable(now)];
   return {
     compared: Object.keys(before).length,
-    differences: differencesBetween('mounted file', before, after).map((line) =>
-      // Two digests mean nothing to a reader; the reason why there is none does.
-      line.replace(/: was "[0-9a-f]{64}", is "[0-9a-f]{64}"$/, ': its content has changed'),
-    ),
-    excluded: unread.map(([name, reason]) => ({ what: `${name} (${String(reason)})`, count: 1 })),
+    differences: changesBetween(before, after).map((change) => toFinding(change, after)),
+    unread: unread.map(([file, reason]) => ({ file, reason: String(reason) })),
     aspects: aspectsOf(before, after),
   };
+}
+
+function toFinding(change: ObjectChange, now: Objects): Finding {
+  const subject = change.name;
+  if (change.is !== 'changed')
+    return found(change.is === 'missing' ? 'mounted-file-missing' : 'mounted-file-unexpected', { subject });
+  // Two digests mean nothing to a reader; the reason why there is none does.
+  return isDigest(now[subject])
+    ? found('mounted-file-changed', { subject })
+    : found('mounted-file-unreadable', { subject, difference: change.difference });
+}
+
+export const excludeUnread = (unread: readonly UnreadFile[]): Exclusion[] =>
+  unread.map((one) => ({ what: describeUnread(one), count: 1 }));
+
+/** Returns `compareDigests` as an observation. */
+export function compareMounted(baseline: Objects, now: Objects): Observation {
+  const { unread, ...seen } = compareDigests(baseline, now);
+  return observed({ ...seen, excluded: excludeUnread(unread) });
 }
 
 /** Compares the secrets and configs inside one task of each service with `baseline`, byte by byte. */
 export const mountedFilesMatch = (swarm: Swarm, baseline: Objects): Check => ({
   name: 'mounted files match',
   required: true,
-  doesNotProve:
-    'the values of secrets that no running service mounts; of a template, names of nodes, and what depends on the number of its task',
+  doesNotProve: DOES_NOT_PROVE.mountedFiles,
   covers: ['secret values', 'configs'],
   observe: async () => compareMounted(baseline, await readMountedFiles(swarm)),
 });

@@ -7,6 +7,8 @@ import { scaled } from '../../../support/timeout-scale.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import type { Check } from '../../../model/check.ts';
+import { observed, unproven } from '../../../model/observation.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /** A new node may learn the addresses of the others' tasks only with the next sync of all, 30 s later (moby#47396). */
 const LIMIT = seconds(45);
@@ -20,13 +22,10 @@ const LONGEST_LINE = 80;
 export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'): Check => ({
   name: 'routing mesh answers',
   required: false,
-  doesNotProve: 'that a load balancer in front of it finds the nodes',
+  doesNotProve: DOES_NOT_PROVE.routingMesh,
   covers: ['routing mesh'],
   async observe() {
-    if (!swarm.kernel.hasIpvs)
-      return {
-        unproven: 'the kernel has no IPVS (ip_vs): virtual IPs and the routing mesh carry no traffic here',
-      };
+    if (!swarm.kernel.hasIpvs) return unproven(found('kernel-lacks-ipvs'));
     const answers = await Promise.all(
       swarm.nodes.map((node) =>
         waitUntil(
@@ -38,13 +37,15 @@ export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'
               : { notYet: answer || 'no answer' };
           },
           { limit: LIMIT, blame: 'finding' },
-        ).catch((error: unknown) => reasonOf(error)),
+        ).catch((error: unknown) =>
+          found('routing-mesh-not-answering', { subject: node.name, error: reasonOf(error) }),
+        ),
       ),
     );
-    return {
+    return observed({
       compared: answers.length,
       differences: answers.filter((difference) => difference !== undefined),
-    };
+    });
   },
 });
 

@@ -5,6 +5,8 @@ import { findMissingTasks } from '../../../lab/swarm/service/convergence.ts';
 import { readProgress } from '../../../lab/swarm/service/task-progress.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import type { Check } from '../../../model/check.ts';
+import { observed } from '../../../model/observation.ts';
+import { describeTasks, DOES_NOT_PROVE, found } from './wording.ts';
 
 /** Tasks of a restored swarm may still be starting when the check begins. */
 const CONVERGENCE_LIMIT = seconds(30);
@@ -17,8 +19,7 @@ const CONVERGENCE_LIMIT = seconds(30);
 export const tasksRunning = (swarm: Swarm): Check => ({
   name: 'tasks running',
   required: true,
-  doesNotProve:
-    'that the programs in them work: the application checks do; or what a finished task did, which raft remembers without its data',
+  doesNotProve: DOES_NOT_PROVE.tasks,
   covers: ['tasks'],
   async observe() {
     const late = await swarm.waitForTasks({ limit: CONVERGENCE_LIMIT }).then(() => undefined, reasonOf);
@@ -29,9 +30,11 @@ export const tasksRunning = (swarm: Swarm): Check => ({
     const failed = progress.flatMap((one) => one.failed).length;
     const counted = { compared: due + finished + failed, differences: [] };
     if (late === undefined)
-      return { ...counted, ...(finished > 0 && { detail: `${due} tasks run, ${finished} have finished` }) };
-    const missing = [...(await findMissingTasks(engine, swarm.nodes)).values()];
-    const reasons = missing.flatMap((one) => one?.reason ?? []);
-    return { ...counted, differences: reasons.length > 0 ? reasons : [late] };
+      return observed({ ...counted, ...(finished > 0 && { detail: describeTasks(due, finished) }) });
+    const missing = [...(await findMissingTasks(engine, swarm.nodes))].flatMap(([subject, tasks]) =>
+      tasks ? found('service-lacks-tasks', { subject, difference: tasks.reason }) : [],
+    );
+    const differences = missing.length > 0 ? missing : [found('tasks-not-converged', { error: late })];
+    return observed({ ...counted, differences });
   },
 });

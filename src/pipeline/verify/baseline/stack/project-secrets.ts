@@ -8,6 +8,7 @@ import type { Objects } from '../../../../lab/swarm/inventory.ts';
 import type { ServiceFacts, StackFacts } from '../../../../project/compose/facts.ts';
 import { fieldsOf, listOf, textOf } from '../../../../project/compose/raw.ts';
 import { servicesToStart, type Session } from '../../../deploy/session.ts';
+import { WHY_UNREAD } from '../wording.ts';
 import { inspectContainers, type StackContainer } from './service-containers.ts';
 
 /** Returns keyed digests by path and service, as `readMountedFiles` does for a swarm. */
@@ -22,7 +23,7 @@ export async function readProjectSecrets(session: Session): Promise<Objects> {
     for (const path of pathsOf(service, session.stacks))
       digests[`${path} in ${service.fullName}`] = container
         ? await readDigest(container, path)
-        : 'no container';
+        : WHY_UNREAD.noContainer;
   }
   return digests;
 }
@@ -41,7 +42,7 @@ function pathsOf(service: ServiceFacts, stacks: readonly StackFacts[]): string[]
 /** Copies the file out of the container, which may have stopped or may have no `cat`. */
 async function readDigest({ node, inspection }: StackContainer, path: string): Promise<string> {
   const tar = await ignoreNotFound(node.engine.containers.readArchive(inspection.Id, path));
-  if (!tar) return 'missing';
+  if (!tar) return WHY_UNREAD.missing;
   const parts: Buffer[] = [];
   await eachEntry(tar, async (_, content) => void parts.push(await buffer(content)));
   return secretDigest(Buffer.concat(parts));

@@ -2,8 +2,10 @@
 import { COMPARED_KINDS, compareInventories, withoutLost } from '../inventory.ts';
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { Check } from '../../../../model/check.ts';
+import { observed } from '../../../../model/observation.ts';
 import type { InventoryKind } from '../../../../lab/swarm/inventory.ts';
-import { type ObjectsByKind, OMITTED_PROPERTIES } from './rebuilt-objects.ts';
+import type { ObjectsByKind } from './rebuilt-objects.ts';
+import { describeAdditional, DOES_NOT_PROVE, EXPECTED_TO_DIFFER } from './wording/deployment.ts';
 
 /** Requires every object of the baseline to exist with the same definition. Additional objects, such as a runbook's helpers, are only listed. */
 export function rebuiltInventoryMatches(
@@ -16,8 +18,7 @@ export function rebuiltInventoryMatches(
   return {
     name: 'inventory matches',
     required: true,
-    doesNotProve:
-      'the bytes in volumes, the values of secrets, that tasks run, or that the new nodes have the same labels and engine settings',
+    doesNotProve: DOES_NOT_PROVE.rebuiltInventory,
     covers: withoutLost(kinds, loses),
     async observe() {
       const all = await read();
@@ -27,14 +28,13 @@ export function rebuiltInventoryMatches(
       });
       const now: ObjectsByKind = Object.fromEntries(known);
       const added = COMPARED_KINDS.map((kind) => ({
-        what: `additional ${kind}`,
+        what: describeAdditional(kind),
         count: namesIn(all, kind).length - namesIn(now, kind).length,
       }));
-      const omitted = `expected to differ after a rebuild: cluster identity, join tokens, ${OMITTED_PROPERTIES}`;
-      return {
+      return observed({
         ...compareInventories({ objects: before }, { objects: now }, { kinds, loses }),
-        excluded: [{ what: omitted, count: 1 }, ...added],
-      };
+        excluded: [{ what: EXPECTED_TO_DIFFER, count: 1 }, ...added],
+      });
     },
   };
 }

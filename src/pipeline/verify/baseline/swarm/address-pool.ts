@@ -8,6 +8,9 @@ import type { AddressPool } from '../../../../lab/swarm/membership.ts';
 import { isInRange } from '../../../../lab/swarm/service/placement.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /**
  * Creates an overlay network, compares its subnet with the pool, and removes it; then stops the leader and does the same with the
@@ -16,13 +19,13 @@ import type { Check } from '../../../../model/check.ts';
 export const newNetworksFromPool = (swarm: Swarm, pool: AddressPool): Check => ({
   name: 'new networks from pool',
   required: true,
-  doesNotProve: 'that the pool is the same on managers that never were the leader',
+  doesNotProve: DOES_NOT_PROVE.addressPool,
   covers: ['networks'],
   async observe() {
     const differences = [];
     let compared = 1;
     const leader = await swarm.leader();
-    differences.push(...difference(pool, await probeSubnet(leader), `with ${leader.name} as leader`));
+    differences.push(...difference(pool, await probeSubnet(leader), leader.name));
     if (swarm.managers.length > 2) {
       compared++;
       const stopped = await leader.stop(seconds(3));
@@ -31,14 +34,14 @@ export const newNetworksFromPool = (swarm: Swarm, pool: AddressPool): Check => (
           const next = await waitUntil('the next leader', async () => ({ done: await swarm.leader() }), {
             limit: seconds(45),
           });
-          differences.push(...difference(pool, await probeSubnet(next), `with ${next.name} as leader`));
+          differences.push(...difference(pool, await probeSubnet(next), next.name));
         },
         async () => swarm.replace(await stopped.start()),
         { code: 'not-back', limit: seconds(60) },
       );
       await swarm.ready();
     }
-    return { compared, differences };
+    return observed({ compared, differences });
   },
 });
 
@@ -59,9 +62,9 @@ async function probeSubnet({ engine }: Node): Promise<string> {
   );
 }
 
-function difference({ pools, subnetSize }: AddressPool, subnet: string, when: string): string[] {
+function difference({ pools, subnetSize }: AddressPool, subnet: string, leader: string): Finding[] {
   const [address = '', size] = subnet.split('/');
   return pools.some((pool) => isInRange(address, pool)) && Number(size) === subnetSize
     ? []
-    : [`new network ${when}: expected a /${subnetSize} of ${pools.join(', ')}, got ${subnet}`];
+    : [found('subnet-outside-pool', { leader, subnet, subnetSize, pools })];
 }

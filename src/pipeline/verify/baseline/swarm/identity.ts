@@ -1,9 +1,12 @@
 // Whether a restored swarm is the same one: its id, its root certificate and the ids of its nodes, and that no certificate is being rotated.
 import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
 import { sha256 } from '../../../../support/sha256.ts';
-import { differencesBetween } from '../../../../lab/swarm/differences.ts';
+import { changesBetween, type ObjectChange } from '../../../../lab/swarm/differences.ts';
 import type { Objects } from '../../../../lab/swarm/inventory.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /** Returns what identifies a swarm and its nodes to each other; the root certificate as a digest. */
 export async function readIdentity(swarm: Swarm): Promise<Objects> {
@@ -22,16 +25,22 @@ export async function readIdentity(swarm: Swarm): Promise<Objects> {
 export const identityMatches = (swarm: Swarm, baseline: Objects): Check => ({
   name: 'identity matches',
   required: true,
-  doesNotProve: 'that another machine has not the same identity: fence what is left of the old swarm',
+  doesNotProve: DOES_NOT_PROVE.identity,
   covers: ['cluster identity'],
   async observe() {
     const now = await readIdentity(swarm);
-    return {
+    return observed({
       compared: Object.keys(baseline).length,
-      differences: differencesBetween('identity', baseline, now),
-    };
+      differences: changesBetween(baseline, now).map(toFinding),
+    });
   },
 });
+
+function toFinding(change: ObjectChange): Finding {
+  const subject = change.name;
+  if (change.is === 'changed') return found('identity-changed', { subject, difference: change.difference });
+  return found(change.is === 'missing' ? 'identity-missing' : 'identity-unexpected', { subject });
+}
 
 /** Returns the SHA-256 of the swarm's root certificate. */
 export const readRootCertificate = async (swarm: Swarm): Promise<string> =>
@@ -45,20 +54,16 @@ export const readRootCertificate = async (swarm: Swarm): Promise<string> =>
 export const rootCertificateStable = (swarm: Swarm, expected: string): Check => ({
   name: 'root certificate stable',
   required: true,
-  doesNotProve: 'that a rotation which is started later ends',
+  doesNotProve: DOES_NOT_PROVE.rootCertificate,
   covers: ['cluster identity'],
   async observe() {
     const { TLSInfo, RootRotationInProgress } = await (await swarm.manager()).engine.swarm.inspect();
-    return {
+    return observed({
       compared: 2,
       differences: [
-        ...(sha256(TLSInfo.TrustRoot) === expected
-          ? []
-          : ['expected the same root certificate, got another one']),
-        ...(RootRotationInProgress
-          ? ['expected no rotation of the root certificate, one is in progress']
-          : []),
+        ...(sha256(TLSInfo.TrustRoot) === expected ? [] : [found('root-certificate-changed')]),
+        ...(RootRotationInProgress ? [found('root-certificate-rotating')] : []),
       ],
-    };
+    });
   },
 });

@@ -6,6 +6,9 @@ import { readNodeKey } from '../../../../lab/swarm/autolock.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /**
  * Looks at each manager's state and key and at the setting, then restarts one of them: it must be locked, and the unlock key must open
@@ -14,33 +17,33 @@ import type { Check } from '../../../../model/check.ts';
 export const swarmLocked = (swarm: Swarm): Check => ({
   name: 'swarm locked',
   required: true,
-  doesNotProve: 'that anyone has written the unlock key down',
+  doesNotProve: DOES_NOT_PROVE.locked,
   covers: ['cluster identity'],
   async observe() {
-    const differences: string[] = [];
+    const differences: Finding[] = [];
     for (const node of swarm.managers) {
       const state = await stateOf(node);
-      if (state !== 'active')
-        differences.push(`${node.name}: expected its swarm to be active, it is ${state}`);
+      if (state !== 'active') differences.push(found('manager-not-active', { subject: node.name, state }));
     }
     // Without a manager there is nothing else to ask.
-    if (differences.length > 0) return { compared: swarm.managers.length, differences };
+    if (differences.length > 0) return observed({ compared: swarm.managers.length, differences });
     const { engine } = await swarm.manager();
     const { Spec } = await engine.swarm.inspect();
     const key = await engine.swarm.unlockKey();
-    if (!Spec.EncryptionConfig?.AutoLockManagers) differences.push('expected autolock on, got off');
+    if (!Spec.EncryptionConfig?.AutoLockManagers) differences.push(found('autolock-off'));
     for (const node of swarm.managers)
-      if (!(await readNodeKey(node)).isEncrypted) differences.push(`${node.name}: its key is not encrypted`);
+      if (!(await readNodeKey(node)).isEncrypted)
+        differences.push(found('manager-key-not-encrypted', { subject: node.name }));
     // Unlocked engines need not be stopped to see that they are.
     const compared = 1 + 2 * swarm.managers.length;
     return differences.length > 0
-      ? { compared, differences }
-      : { compared: compared + 1, differences: await restart(swarm, key) };
+      ? observed({ compared, differences })
+      : observed({ compared: compared + 1, differences: await restart(swarm, key) });
   },
 });
 
 /** @returns differences */
-async function restart(swarm: Swarm, key: string): Promise<string[]> {
+async function restart(swarm: Swarm, key: string): Promise<Finding[]> {
   const leader = await swarm.leader();
   const node = swarm.managers.find(({ name }) => name !== leader.name) ?? leader;
   const started = await (await node.stop(seconds(10))).start();
@@ -48,12 +51,12 @@ async function restart(swarm: Swarm, key: string): Promise<string[]> {
   const state = await stateOf(started);
   if (state !== 'locked') {
     await swarm.ready();
-    return [`${node.name}: expected it to be locked after a restart, it is ${state}`];
+    return [found('manager-not-locked', { subject: node.name, state })];
   }
   try {
     await started.engine.swarm.unlock(key);
   } catch (error) {
-    return [`${node.name}: the unlock key of the swarm does not open it: ${reasonOf(error)}`];
+    return [found('unlock-key-rejected', { subject: node.name, error: reasonOf(error) })];
   }
   await swarm.ready();
   return [];

@@ -1,7 +1,9 @@
 // Where the nodes look for their managers.
 import type { Check } from '../../../../model/check.ts';
-import { findLostNodes, hostOf } from '../../../../lab/swarm/peers.ts';
+import { observed } from '../../../../model/observation.ts';
+import { hostOf, listLostNodes } from '../../../../lab/swarm/peers.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /**
  * Compares the addresses that raft and every node know with those that the managers have. `docker swarm init --force-new-cluster
@@ -10,23 +12,26 @@ import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 export const managersAtTheirAddresses = (swarm: Swarm): Check => ({
   name: 'managers at their addresses',
   required: true,
-  doesNotProve: 'that clients outside of the swarm use these addresses',
+  doesNotProve: DOES_NOT_PROVE.managerAddresses,
   covers: [],
   async observe() {
     const expected = new Map(swarm.managers.map(({ name, address }) => [name, address]));
     const members = (await swarm.members()).filter(({ ManagerStatus }) => ManagerStatus);
     const inRaft = members.flatMap(({ Description, ManagerStatus }) => {
       const address = hostOf(ManagerStatus?.Addr ?? '');
-      const own = expected.get(Description.Hostname);
-      return address === own
-        ? []
-        : [
-            `raft: expected ${Description.Hostname} at ${own ?? 'no address, it is gone'}, got ${address || 'none'}`,
-          ];
+      const subject = Description.Hostname;
+      const own = expected.get(subject);
+      if (address === own) return [];
+      return own === undefined
+        ? found('raft-lists-lost-manager', { subject, address })
+        : found('raft-has-wrong-address', { subject, expected: own, address });
     });
-    return {
-      compared: members.length + swarm.nodes.length,
-      differences: [...inRaft, ...(await findLostNodes(swarm.nodes, [...expected.values()]))],
-    };
+    const lost = (await listLostNodes(swarm.nodes, [...expected.values()])).map(
+      ({ name: subject, address }) =>
+        address === undefined
+          ? found('node-knows-no-manager', { subject })
+          : found('node-has-wrong-manager-address', { subject, address }),
+    );
+    return observed({ compared: members.length + swarm.nodes.length, differences: [...inRaft, ...lost] });
   },
 });

@@ -5,6 +5,9 @@ import { DrillError } from '../../../../support/errors.ts';
 import { editMember } from '../../../../lab/swarm/membership.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
+import { describeLeaderLoss, DOES_NOT_PROVE, found } from './wording.ts';
 
 /**
  * Compares the number of reachable managers with `expected`, and expects exactly one leader. A lost manager that was replaced and not
@@ -13,7 +16,7 @@ import type { Check } from '../../../../model/check.ts';
 export const managersReachable = (swarm: Swarm, expected: number): Check => ({
   name: 'managers reachable',
   required: true,
-  doesNotProve: 'that they stay reachable, or run on different machines',
+  doesNotProve: DOES_NOT_PROVE.managers,
   covers: ['nodes'],
   async observe() {
     let members: readonly Member[];
@@ -22,25 +25,21 @@ export const managersReachable = (swarm: Swarm, expected: number): Check => ({
     } catch (error) {
       if (!(error instanceof DrillError && error.code === 'no-manager' && error.blame === 'finding'))
         throw error;
-      const difference = `expected ${expected} reachable managers, got 0: ${error.message}`;
-      return { compared: expected + 1, differences: [difference] };
+      const difference = found('no-manager-reachable', { expected, error: error.message });
+      return observed({ compared: expected + 1, differences: [difference] });
     }
     const managers = members.filter((member) => member.ManagerStatus);
     const reachable = managers.filter((member) => member.ManagerStatus?.Reachability === 'reachable');
-    const differences: string[] = [];
+    const names = reachable.map(({ Description }) => Description.Hostname);
+    const differences: Finding[] = [];
     if (reachable.length !== expected)
-      differences.push(
-        `expected ${expected} reachable managers, got ${reachable.length} (${reachable.map(({ Description }) => Description.Hostname).join(', ')})`,
-      );
-    const names = new Set(reachable.map(({ Description }) => Description.Hostname));
+      differences.push(found('manager-count-wrong', { expected, reachable: names }));
     for (const { ID, Description, ManagerStatus } of managers)
-      if (ManagerStatus?.Reachability !== 'reachable' && names.has(Description.Hostname))
-        differences.push(
-          `${Description.Hostname}: the manager that it replaced still counts for the quorum: docker node demote ${ID}`,
-        );
+      if (ManagerStatus?.Reachability !== 'reachable' && names.includes(Description.Hostname))
+        differences.push(found('replaced-manager-in-quorum', { subject: Description.Hostname, nodeId: ID }));
     const leaders = reachable.filter((member) => member.ManagerStatus?.Leader).length;
-    if (leaders !== 1) differences.push(`expected one leader, got ${leaders}`);
-    return { compared: expected + 1, differences };
+    if (leaders !== 1) differences.push(found('leader-count-wrong', { leaders }));
+    return observed({ compared: expected + 1, differences });
   },
 });
 
@@ -52,7 +51,7 @@ export const managersReachable = (swarm: Swarm, expected: number): Check => ({
 export const survivesLeaderLoss = (swarm: Swarm, limit?: Seconds): Check => ({
   name: 'survives leader loss',
   required: true,
-  doesNotProve: 'that two may be lost at once',
+  doesNotProve: DOES_NOT_PROVE.leaderLoss,
   covers: [],
   disrupts: true,
   async observe({ isLast } = { isLast: false }) {
@@ -60,25 +59,19 @@ export const survivesLeaderLoss = (swarm: Swarm, limit?: Seconds): Check => ({
     const others = swarm.managers.filter(({ name }) => name !== leader.name);
     const [other] = others;
     if (!other)
-      return {
-        compared: 1,
-        differences: [`${leader.name}: is the only manager`],
-      };
+      return observed({ compared: 1, differences: [found('only-one-manager', { subject: leader.name })] });
     const { NodeID } = (await other.engine.info()).Swarm;
     const stopped = await leader.kill();
     try {
       // A change that changes nothing is a write to raft, too, and needs a quorum. A read would be answered from memory.
       await editMember({ manager: async () => other }, NodeID, (spec) => spec, limit);
-      return {
-        compared: 1,
-        differences: [],
-        detail: `${leader.name} was the leader and lost its power; ${other.name} accepted a write`,
-      };
+      return observed({ compared: 1, differences: [], detail: describeLeaderLoss(leader.name, other.name) });
     } catch (error) {
-      return {
-        compared: 1,
-        differences: [`without ${leader.name} no write was accepted: ${(error as Error).message}`],
-      };
+      const fault = found('no-write-after-leader-loss', {
+        subject: leader.name,
+        error: (error as Error).message,
+      });
+      return observed({ compared: 1, differences: [fault] });
     } finally {
       if (!isLast) {
         swarm.replace(await stopped.start());

@@ -1,12 +1,14 @@
 // Whether a restored swarm can still start tasks: those that ran on need neither a manager nor a secret of it.
 import type { Check } from '../../../../model/check.ts';
+import { observed, unproven } from '../../../../model/observation.ts';
 import { seconds, type Seconds } from '../../../../support/clock.ts';
 import { waitUntil, writtenOr } from '../../../../support/poll.ts';
 import type { Objects } from '../../../../lab/swarm/inventory.ts';
 import { updateByForce } from '../../../../lab/swarm/service/edit-service.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
-import { compareMounted, readMountedFiles } from '../mounted.ts';
+import { compareDigests, excludeUnread, readMountedFiles } from '../mounted.ts';
 import { findMissingTasks, firstStarts } from '../../../../lab/swarm/service/convergence.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /**
  * Replaces the task of a service (`docker service update --force`), and compares the secrets and configs that the new container has
@@ -22,7 +24,7 @@ export const newTaskHasItsFiles = (
 ): Check => ({
   name: 'new task has its files',
   required: true,
-  doesNotProve: 'that other services can start tasks, or that nodes can that have none of this one',
+  doesNotProve: DOES_NOT_PROVE.newTask,
   covers: ['secret values', 'configs', 'tasks'],
   async observe() {
     const before = await swarm.taskContainer(service);
@@ -38,15 +40,17 @@ export const newTaskHasItsFiles = (
       },
       { ...writtenOr(limit, seconds(60)), isStillStarting: starts.isAnyOngoing },
     ).catch((error: Error) => error.message);
-    if (reason !== undefined) return { compared: 1, differences: [reason] };
+    if (reason !== undefined)
+      return observed({
+        compared: 1,
+        differences: [found('new-task-not-running', { subject: service, error: reason })],
+      });
     const ofService = (files: Objects): Objects =>
       Object.fromEntries(Object.entries(files).filter(([file]) => file.endsWith(` in ${service}`)));
     const now = await readMountedFiles(swarm);
-    const { compared, differences, excluded } = compareMounted(ofService(baseline), ofService(now));
-    if (compared === 0 && excluded.length > 0 && differences.length === 0)
-      return {
-        unproven: `the baseline has no file's bytes: ${excluded.map(({ what }) => what).join(', ')}`,
-      };
-    return { compared, differences, excluded };
+    const { compared, differences, unread } = compareDigests(ofService(baseline), ofService(now));
+    if (compared === 0 && unread.length > 0 && differences.length === 0)
+      return unproven(found('baseline-lacks-mounted-files', { files: unread }));
+    return observed({ compared, differences, excluded: excludeUnread(unread) });
   },
 });

@@ -3,35 +3,33 @@ import { X509Certificate } from 'node:crypto';
 import { matchesVersion } from '../../../../support/engine-version.ts';
 import type { EngineVersion } from '../../../../lab/lab.ts';
 import type { Check, Observation } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /** @param findWrong returns what is wrong with a node, if anything is */
 async function observeNodes(
   { nodes }: Swarm,
-  findWrong: (node: Node) => Promise<string | undefined>,
+  findWrong: (node: Node) => Promise<Finding | undefined>,
 ): Promise<Observation> {
-  const found = await Promise.all(
-    nodes.map(async (node) => {
-      const wrong = await findWrong(node);
-      return wrong === undefined ? [] : [`${node.name}: ${wrong}`];
-    }),
-  );
-  return { compared: nodes.length, differences: found.flat() };
+  const faults = await Promise.all(nodes.map((node) => findWrong(node)));
+  return observed({ compared: nodes.length, differences: faults.filter((fault) => fault !== undefined) });
 }
 
 /** Compares the engine version that each node reports with `expected`. */
 export const nodesRunEngine = (swarm: Swarm, expected: EngineVersion): Check => ({
   name: 'nodes run engine',
   required: true,
-  doesNotProve: 'that another build of this version, such as that of another distribution, behaves the same',
+  doesNotProve: DOES_NOT_PROVE.engine,
   covers: [],
   observe: () =>
-    observeNodes(swarm, async ({ engine }) => {
+    observeNodes(swarm, async ({ name, engine }) => {
       const { ServerVersion } = await engine.info();
       return matchesVersion(ServerVersion, expected)
         ? undefined
-        : `expected engine ${expected}, got ${ServerVersion}`;
+        : found('engine-version-wrong', { subject: name, expected, version: ServerVersion });
     }),
 });
 
@@ -42,14 +40,14 @@ export const nodesRunEngine = (swarm: Swarm, expected: EngineVersion): Check => 
 export const nodesActive = (swarm: Swarm): Check => ({
   name: 'nodes active',
   required: true,
-  doesNotProve: 'that their tasks run',
+  doesNotProve: DOES_NOT_PROVE.nodesActive,
   covers: ['nodes'],
   observe: () =>
-    observeNodes(swarm, async ({ engine }) => {
+    observeNodes(swarm, async ({ name, engine }) => {
       const { LocalNodeState, Error } = (await engine.info()).Swarm;
       return LocalNodeState === 'active' && Error === ''
         ? undefined
-        : `expected active, got ${LocalNodeState} ${Error}`.trim();
+        : found('node-not-active', { subject: name, state: LocalNodeState, error: Error });
     }),
 });
 
@@ -59,11 +57,13 @@ const CERTIFICATE = '/var/lib/docker/swarm/certificates/swarm-node.crt';
 export const certificatesValid = (swarm: Swarm): Check => ({
   name: 'certificates valid',
   required: true,
-  doesNotProve: 'that they are renewed before they end',
+  doesNotProve: DOES_NOT_PROVE.certificates,
   covers: [],
   observe: () =>
     observeNodes(swarm, async (node) => {
       const end = new Date(new X509Certificate(await node.exec(['cat', CERTIFICATE])).validTo);
-      return end.getTime() <= Date.now() ? `its certificate has expired on ${end.toISOString()}` : undefined;
+      return end.getTime() <= Date.now()
+        ? found('node-certificate-expired', { subject: node.name, expiredAt: end.toISOString() })
+        : undefined;
     }),
 });

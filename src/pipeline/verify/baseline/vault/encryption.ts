@@ -3,9 +3,11 @@ import { generateIdentity } from 'age-encryption';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../../../lab/engine/process.ts';
-import { type Check, notChecked, type Observation } from '../../../../model/check.ts';
+import type { Check, Observation } from '../../../../model/check.ts';
+import { notChecked, observed } from '../../../../model/observation.ts';
 import { DrillError } from '../../../../support/errors.ts';
 import type { Vault } from '../../../../lab/vault/vault.ts';
+import { DECLARED_UNENCRYPTED, describeSearch, DOES_NOT_PROVE, found } from './wording.ts';
 
 const SEARCH = readFileSync(join(import.meta.dirname, 'search.sh'), 'utf8');
 
@@ -18,40 +20,35 @@ export const vaultContentsEncrypted = (vault: Vault, canaries: readonly string[]
   name: 'vault contents encrypted at rest',
   required: true,
   covers: [],
-  doesNotProve: 'that the cipher is strong: age and the repositories’ own programs answer for that',
+  doesNotProve: DOES_NOT_PROVE.encryption,
   observe: () => isEncryptedAtRest(vault, canaries),
 });
 
 async function isEncryptedAtRest(vault: Vault, canaries: readonly string[]): Promise<Observation> {
-  if (!vault.hasArtifacts)
-    return notChecked("only the drill's own job used the vault, and it does not declare whether it encrypts");
+  if (!vault.hasArtifacts) return notChecked(found('vault-encryption-not-declared'));
   const listed = await vault.host.exec(['find', '/vault', '-type', 'f', '-printf', '%s %P\\0']);
   const files = [...listed.matchAll(/(\d+) ([^\0]+)\0/g)].map(([, size, file = '']) => ({
     size: Number(size),
     file,
   }));
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
-  const found = await findInVault(vault, canaries);
+  const hits = await findInVault(vault, canaries);
   const declared = new Set<string>(vault.unencryptedAccounts);
   const mustBeEncrypted = ({ file }: { readonly file: string }): boolean =>
     !declared.has(file.split('/')[0] ?? '');
   const compared = files.filter(mustBeEncrypted).length;
-  const differences = found
+  const differences = hits
     .filter(mustBeEncrypted)
-    .map(({ file, text }) => `${file}: contains "${text}" in plain text`);
-  if (!(await isWrongKeyRefused(vault)))
-    differences.push('an artifact: can be decrypted with a new, unrelated key');
-  const readable =
-    found.length > 0 && differences.length === 0
-      ? `; in plain text, as the method declares: ${found.length} files`
-      : '';
-  return {
+    .map(({ file, text }) => found('vault-file-not-encrypted', { path: file, canary: text }));
+  if (!(await isWrongKeyRefused(vault))) differences.push(found('vault-accepts-wrong-key'));
+  const declaredPlain = differences.length === 0 ? hits.length : 0;
+  return observed({
     compared,
     differences,
-    excluded: [{ what: 'files of methods that declare no encryption', count: files.length - compared }],
-    aspects: [{ aspect: 'encrypted in the vault', compared: files.length, mismatched: found.length }],
-    detail: `${files.length} files of ${bytes} bytes searched for ${canaries.length} seeded strings, a wrong key tried${readable}`,
-  };
+    excluded: [{ what: DECLARED_UNENCRYPTED, count: files.length - compared }],
+    aspects: [{ aspect: 'encrypted in the vault', compared: files.length, mismatched: hits.length }],
+    detail: describeSearch({ files: files.length, bytes, canaries: canaries.length, declaredPlain }),
+  });
 }
 
 /** Which file, or git repository, contains which text; each pair once. */

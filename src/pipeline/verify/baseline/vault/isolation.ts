@@ -1,9 +1,11 @@
 // Whether the vault shares anything with the swarm, and whether it is still the vault from before the disaster.
 import { connect } from '../../../../lab/engine/connect.ts';
 import type { Check, Observation } from '../../../../model/check.ts';
+import { observed } from '../../../../model/observation.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import { containerParts, type ContainerParts } from '../../../../lab/vault/host/host.ts';
 import type { Vault } from '../../../../lab/vault/vault.ts';
+import { describeIsolation, DOES_NOT_PROVE, found, NAME_OF_ISOLATION } from './wording.ts';
 
 type NodeParts = ContainerParts & { readonly name: string };
 
@@ -19,10 +21,10 @@ export async function vaultIsolatedFromSwarm(vault: Vault, swarm: Swarm): Promis
   ]);
   return {
     kind: 'vault-isolated',
-    name: 'vault isolated from the swarm',
+    name: NAME_OF_ISOLATION,
     required: true,
     covers: [],
-    doesNotProve: 'that your own backups are stored away from your production machines',
+    doesNotProve: DOES_NOT_PROVE.isolation,
     observe: () => isIsolated(vault, then, nodes),
   };
 }
@@ -35,31 +37,31 @@ async function isIsolated(
   const [now, gateway] = await Promise.all([vault.parts(), vault.host.gatewayParts()]);
   const differences = swarm.flatMap((node) => [
     ...(then.some(({ container }) => container === node.container)
-      ? [`${node.name}: its container is the vault's`]
+      ? [found('vault-shares-container', { subject: node.name })]
       : []),
     ...(['volumes', 'networks'] as const).flatMap((kind) =>
       node[kind]
         .filter((one) => then.some((host) => host[kind].includes(one)))
-        .map((one) => `${node.name}: shares the ${kind.slice(0, -1)} ${one} with the vault`),
+        .map((one) =>
+          kind === 'volumes'
+            ? found('vault-shares-volume', { subject: node.name, volume: one })
+            : found('vault-shares-network', { subject: node.name, network: one }),
+        ),
     ),
   ]);
   const isSame = ({ container, startedAt }: ContainerParts, host?: ContainerParts): boolean =>
     container === host?.container && startedAt === host.startedAt;
-  if (!then.every((host, index) => isSame(host, now[index])))
-    differences.push('vault: created or started again since the backup');
+  if (!then.every((host, index) => isSame(host, now[index]))) differences.push(found('vault-restarted'));
   // The gateway is on both networks, which is its purpose; what passes through it must not stay in it.
-  differences.push(...gateway.volumes.map((one) => `gateway: has the volume ${one}`));
+  differences.push(...gateway.volumes.map((volume) => found('vault-gateway-has-volume', { volume })));
   const compared = swarm.reduce(
     (sum, { volumes, networks }) => sum + 1 + volumes.length + networks.length,
     2,
   );
-  return {
+  const detail = describeIsolation({
     compared,
-    differences,
-    detail:
-      `${compared} containers, volumes and networks were checked: the swarm and the vault must not share any; the vault was started at ${then[0]?.startedAt}` +
-      (gateway.volumes.length === 0
-        ? ''
-        : '; the container that connects the swarm to the vault has a volume'),
-  };
+    startedAt: then[0]?.startedAt,
+    gatewayHasVolume: gateway.volumes.length > 0,
+  });
+  return observed({ compared, differences, detail });
 }

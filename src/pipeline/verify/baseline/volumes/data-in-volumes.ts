@@ -2,12 +2,14 @@
 import { posix } from 'node:path';
 import type { LayerChange, ServiceSpec } from '../../../../lab/engine/api.ts';
 import type { Check } from '../../../../model/check.ts';
-import { count } from '../../../../support/count.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import { mountedFilesOf } from '../mounted.ts';
 import { isAnonymous, volumeMountsOf } from './mounted-volumes.ts';
 import { listServiceContainers, type ServiceContainer } from './service-containers.ts';
 import { readVolumeFacts } from './volume-facts.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 interface DataInVolumesOptions {
   /** Directories whose files may be lost with the task. Default: those for temporary files, caches, logs and settings. */
@@ -40,41 +42,37 @@ const ROOT = ['0', '0'];
 export const dataInVolumes = (swarm: Swarm, { ephemeral = EPHEMERAL }: DataInVolumesOptions = {}): Check => ({
   name: 'data in named volumes',
   required: true,
-  doesNotProve: 'that a backup has these volumes, or that data of tasks that do not run is in one',
+  doesNotProve: DOES_NOT_PROVE.dataInVolumes,
   covers: [],
   async observe() {
     const { engine } = await swarm.manager();
     const specs = new Map((await engine.services.list()).map(({ Spec }) => [Spec.Name, Spec]));
     const containers = await listServiceContainers(swarm);
-    const differences: string[] = [];
-    for (const container of containers) {
-      const found = [
+    const differences: Finding[] = [];
+    for (const container of containers)
+      differences.push(
         ...(await findAnonymousData(container)),
         ...(await findLayerData(container, specs.get(container.service), ephemeral)),
-      ];
-      differences.push(...found.map((difference) => `${container.task}: ${difference}`));
-    }
-    return { compared: containers.length, differences };
+      );
+    return observed({ compared: containers.length, differences });
   },
 });
 
-async function findAnonymousData(container: ServiceContainer): Promise<string[]> {
-  const found: string[] = [];
+async function findAnonymousData(container: ServiceContainer): Promise<Finding[]> {
+  const faults: Finding[] = [];
   for (const { Name, Destination } of volumeMountsOf(container).filter(({ Name }) => isAnonymous(Name))) {
     const { entries } = await readVolumeFacts(container, Name, ROOT);
     if (entries > 0)
-      found.push(
-        `${Destination} is an anonymous volume, with ${count(entries, 'file or directory', 'files and directories')}: it is removed with the task`,
-      );
+      faults.push(found('data-in-anonymous-volume', { subject: container.task, path: Destination, entries }));
   }
-  return found;
+  return faults;
 }
 
 async function findLayerData(
-  { node, inspection }: ServiceContainer,
+  { node, task, inspection }: ServiceContainer,
   spec: ServiceSpec | undefined,
   ephemeral: readonly string[],
-): Promise<string[]> {
+): Promise<Finding[]> {
   const mounted = [
     ...inspection.Mounts.map(({ Destination }) => Destination),
     ...(spec ? mountedFilesOf(spec).map(({ path }) => path) : []),
@@ -84,9 +82,8 @@ async function findLayerData(
     ...mounted,
   ]);
   if (written.length === 0) return [];
-  const named = written.slice(0, NAMED).join(', ');
-  const more = written.length > NAMED ? ` and ${written.length - NAMED} more` : '';
-  return [`${named}${more}: written outside of every volume, and gone when the task is replaced`];
+  const paths = written.slice(0, NAMED);
+  return [found('data-outside-volumes', { subject: task, paths, more: written.length - paths.length })];
 }
 
 /**

@@ -1,8 +1,11 @@
 // The volumes of running services: which one is mounted where, and whether the service's own user may still read and write it.
 import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { observed } from '../../../../model/observation.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import { listServiceContainers, type ServiceContainer } from './service-containers.ts';
 import { readProcessUser, readVolumeFacts, type VolumeFacts } from './volume-facts.ts';
+import { DOES_NOT_PROVE, found } from './wording.ts';
 
 /** A volume as one task has it. */
 export interface MountedVolume extends VolumeFacts {
@@ -27,12 +30,12 @@ export const volumeMountsOf = ({ inspection }: ServiceContainer): Mount[] =>
 /** Reads every volume that a running task mounts, as the user of the task's main process. */
 export async function readMountedVolumes(swarm: Swarm): Promise<MountedVolumes> {
   const nodesByVolume = await countCopies(swarm);
-  const found: [string, MountedVolume][] = [];
+  const mounted: [string, MountedVolume][] = [];
   for (const container of await listServiceContainers(swarm)) {
     const mounts = volumeMountsOf(container);
     const user = mounts.length > 0 ? await readProcessUser(container) : [];
     for (const { Name, Destination, Driver = 'local' } of mounts)
-      found.push([
+      mounted.push([
         `${container.task}: ${Destination}`,
         {
           volume: isAnonymous(Name) ? 'anonymous' : Name,
@@ -42,7 +45,7 @@ export async function readMountedVolumes(swarm: Swarm): Promise<MountedVolumes> 
         },
       ]);
   }
-  return Object.fromEntries(found);
+  return Object.fromEntries(mounted);
 }
 
 async function countCopies({ nodes }: Swarm): Promise<ReadonlyMap<string, number>> {
@@ -61,45 +64,55 @@ async function countCopies({ nodes }: Swarm): Promise<ReadonlyMap<string, number
 export const mountedVolumesMatch = (swarm: Swarm, baseline: MountedVolumes): Check => ({
   name: 'mounted volumes match',
   required: true,
-  doesNotProve: 'the bytes in the volumes, or anything about tasks that do not run',
+  doesNotProve: DOES_NOT_PROVE.mountedVolumes,
   covers: ['volumes'],
   async observe() {
     const now = await readMountedVolumes(swarm);
     const differences = Object.entries(baseline).flatMap(([place, was]) =>
-      volumeDifferences(was, now[place]).map((difference) => `${place}: ${difference}`),
+      volumeDifferences(place, was, now[place]),
     );
-    return { compared: Object.keys(baseline).length, differences };
+    return observed({ compared: Object.keys(baseline).length, differences });
   },
 });
 
 /** What a volume must have as it was. */
 const SAME = [
-  ['volume', 'volume'],
-  ['driver', 'driver'],
-  ['owner', 'owner of its root directory'],
-  ['mode', 'mode of its root directory'],
+  ['volume', 'mounted-volume-replaced'],
+  ['driver', 'mounted-volume-driver-changed'],
+  ['owner', 'mounted-volume-owner-changed'],
+  ['mode', 'mounted-volume-mode-changed'],
 ] as const;
 
-/** Returns one sentence for each difference that keeps a service from its data. */
-export function volumeDifferences(was: MountedVolume, now: MountedVolume | undefined): string[] {
-  if (!now) return ['no running task mounts a volume there'];
-  const differences = SAME.flatMap(([key, what]) =>
-    was[key] === now[key] ? [] : [`${what}: expected ${was[key]}, got ${now[key]}`],
+/** Returns each difference that keeps a service from its data. @param subject the task and the path */
+export function volumeDifferences(
+  subject: string,
+  was: MountedVolume,
+  now: MountedVolume | undefined,
+): Finding[] {
+  if (!now) return [found('mounted-volume-missing', { subject })];
+  const differences = SAME.flatMap(([key, code]) =>
+    was[key] === now[key] ? [] : [found(code, { subject, before: was[key], now: now[key] })],
   );
-  if (was.entries > 0 && now.entries === 0) differences.push(`is empty (${was.entries} entries before)`);
+  if (was.entries > 0 && now.entries === 0)
+    differences.push(found('mounted-volume-empty', { subject, entriesBefore: was.entries }));
   if (was.isWritable && !now.isWritable)
-    differences.push("the service's user can't create files in its root directory");
-  for (const [key, verb] of [
-    ['unreadable', 'read'],
-    ['unwritable', 'write'],
+    differences.push(found('mounted-volume-root-unwritable', { subject }));
+  for (const [key, code] of [
+    ['unreadable', 'mounted-volume-entries-unreadable'],
+    ['unwritable', 'mounted-volume-entries-unwritable'],
   ] as const)
     if (now[key] > was[key])
       differences.push(
-        `the service's user can't ${verb} ${now[key]} of ${now.entries} entries (${was[key]} before)`,
+        found(code, { subject, entries: now.entries, denied: now[key], deniedBefore: was[key] }),
       );
   if (now.copies > was.copies)
     differences.push(
-      `volume ${now.volume} exists on ${now.copies} nodes (${was.copies} before): one of them has data that the service does not see`,
+      found('mounted-volume-on-more-nodes', {
+        subject,
+        volume: now.volume,
+        nodes: now.copies,
+        nodesBefore: was.copies,
+      }),
     );
   return differences;
 }

@@ -1,8 +1,10 @@
 // Whether services with local volumes stay where their data is.
 import type { ServiceMount, ServiceSpec } from '../../../../lab/engine/api.ts';
 import type { Check } from '../../../../model/check.ts';
+import { observed } from '../../../../model/observation.ts';
 import { eligibleNodes } from '../../../../lab/swarm/service/placement.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { DOES_NOT_PROVE, found, ON_ONLY_NODE } from './wording.ts';
 
 /**
  * Expects each service that mounts a local volume to have exactly one node where it may start. With more, Swarm starts it anywhere after
@@ -13,8 +15,7 @@ import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 export const volumesPinned = (swarm: Swarm): Check => ({
   name: 'volumes pinned to nodes',
   required: true,
-  doesNotProve:
-    'that the data is on that node, or that a node which joins later does not meet the constraint, too',
+  doesNotProve: DOES_NOT_PROVE.pinned,
   covers: [],
   async observe() {
     const { engine } = await swarm.manager();
@@ -23,24 +24,17 @@ export const volumesPinned = (swarm: Swarm): Check => ({
     const differences = services.flatMap((spec) => {
       const hosts = eligibleNodes(spec, members).map(({ Description }) => Description.Hostname);
       if (hosts.length === 1) return [];
-      const volumes = localVolumesOf(spec)
-        .map(({ Source }) => Source)
-        .join(', ');
+      const volumes = localVolumesOf(spec).map(({ Source = '' }) => Source);
       return hosts.length === 0
-        ? [
-            `${spec.Name}: no active node meets its constraints, so it does not start (its data is in ${volumes})`,
-          ]
-        : [
-            `${spec.Name}: may start on ${hosts.sort().join(', ')}, and finds an empty ${volumes} on all but one of them`,
-          ];
+        ? found('no-node-meets-constraints', { subject: spec.Name, volumes })
+        : found('service-not-pinned', { subject: spec.Name, nodes: hosts.sort(), volumes });
     });
     const compared = services.filter(
       ({ TaskTemplate }) => members.length > 1 || (TaskTemplate.Placement?.Constraints ?? []).length > 0,
     ).length;
     const left = services.length - compared;
-    if (left === 0 || differences.length > 0) return { compared: services.length, differences };
-    const what = 'services without placement constraints, in a swarm of one node';
-    return { compared, differences, excluded: [{ what, count: left }] };
+    if (left === 0 || differences.length > 0) return observed({ compared: services.length, differences });
+    return observed({ compared, differences, excluded: [{ what: ON_ONLY_NODE, count: left }] });
   },
 });
 

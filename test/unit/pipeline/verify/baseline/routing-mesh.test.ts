@@ -29,7 +29,7 @@ const swarmOf = (nodes: object[], hasIpvs = true) => ({ nodes, kernel: { hasIpvs
 
 test('passes if every node answers, although the connection stays open', async () => {
   const swarm = swarmOf([await nodeWith('manager-1', 200), await nodeWith('worker-1', 200)]);
-  expect(await routingMeshAnswers(swarm, 80).observe()).toEqual({ compared: 2, differences: [] });
+  expect(await routingMeshAnswers(swarm, 80).observe()).toMatchObject({ compared: 2, differences: [] });
 });
 
 test('names the node that answers with an error', async () => {
@@ -39,14 +39,14 @@ test('names the node that answers with an error', async () => {
   onTestFinished(() => clock.mockRestore());
   // The limit is over once the node has been asked.
   const dial = () => (clock.mockImplementation(() => now() + 60_000), worker.dial());
-  expect(await routingMeshAnswers(swarmOf([{ ...worker, dial }]), 80).observe()).toEqual({
+  expect(await routingMeshAnswers(swarmOf([{ ...worker, dial }]), 80).observe()).toMatchObject({
     compared: 1,
     differences: ['waited 45.0 s for an answer from worker-1: HTTP/1.1 503 Service Unavailable'],
   });
 });
 
 test("is unproven if the kernel of the lab's engine has no IPVS", async () => {
-  expect(await routingMeshAnswers(swarmOf([], false), 80).observe()).toEqual({
+  expect(await routingMeshAnswers(swarmOf([], false), 80).observe()).toMatchObject({
     unproven: expect.stringContaining('no IPVS'),
   });
 });

@@ -58,7 +58,7 @@ function fakeSwarm({
 
 test('passes where a restarted manager is locked and its key opens it', async () => {
   const { swarm, calls } = fakeSwarm();
-  expect(await swarmLocked(swarm).observe()).toEqual({ compared: 4, differences: [] });
+  expect(await swarmLocked(swarm).observe()).toMatchObject({ compared: 4, differences: [] });
   expect(calls).toEqual(['stop', 'unlock', 'ready']);
 });
 

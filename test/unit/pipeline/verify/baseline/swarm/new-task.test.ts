@@ -36,7 +36,7 @@ test('is unproven, with the reason, where the image has no program that reads fi
     exitCode: 127,
     stderr: 'exec: "cat": executable file not found in $PATH',
   });
-  expect(await observe(missing)).toEqual({
+  expect(await observe(missing)).toMatchObject({
     unproven: expect.stringMatching(/\/run\/secrets\/key in web \(unreadable: exit code 127, exec: "cat"/),
   });
 });

@@ -30,7 +30,7 @@ const engineThatKnows = (address: string) => ({
 
 test('accepts managers that raft and every node know at their addresses', async () => {
   const observed = await managersAtTheirAddresses(swarmWith('10.1.0.3', '10.1.0.3')).observe();
-  expect(observed).toEqual({ compared: 3, differences: [] });
+  expect(observed).toMatchObject({ compared: 3, differences: [] });
 });
 
 test('finds an old address in raft, and one that a worker still uses', async () => {

@@ -24,8 +24,12 @@ const was: MountedVolume = {
   unwritable: 2,
 };
 
+const PLACE = 'shop_web.1: /srv/files';
+const differencesTo = (now: MountedVolume | undefined) =>
+  volumeDifferences(PLACE, was, now).map(({ text }) => text.replace(`${PLACE}: `, ''));
+
 test('finds an unchanged volume equal, also with other data in it', () => {
-  expect(volumeDifferences(was, { ...was, entries: 9, unwritable: 0 })).toEqual([]);
+  expect(differencesTo({ ...was, entries: 9, unwritable: 0 })).toEqual([]);
 });
 
 test.for<[Partial<MountedVolume>, RegExp]>([
@@ -39,11 +43,11 @@ test.for<[Partial<MountedVolume>, RegExp]>([
   [{ unwritable: 12 }, /can't write 12 of 12 entries \(2 before\)/],
   [{ copies: 2 }, /^volume shop_files exists on 2 nodes \(1 before\)/],
 ])('finds %o', ([changed, sentence]) => {
-  expect(volumeDifferences(was, { ...was, ...changed })).toEqual([expect.stringMatching(sentence)]);
+  expect(differencesTo({ ...was, ...changed })).toEqual([expect.stringMatching(sentence)]);
 });
 
 test('finds a volume that no running task mounts', () => {
-  expect(volumeDifferences(was, undefined)).toEqual(['no running task mounts a volume there']);
+  expect(differencesTo(undefined)).toEqual(['no running task mounts a volume there']);
 });
 
 test('lists what a container wrote, without mounts, directories on the path to them and ephemeral files', () => {
@@ -120,7 +124,7 @@ async function observePinned({ constraints = [], mount = VOLUME, mode }: Deploye
 }
 
 test('finds a service that may start where its volume is not', async () => {
-  expect(await observePinned({})).toEqual({
+  expect(await observePinned({})).toMatchObject({
     compared: 1,
     differences: [
       'db: may start on manager-1, worker-1, worker-2, and finds an empty data on all but one of them',
@@ -135,6 +139,7 @@ test('does not call a service pinned just because the swarm has one node', async
   expect(await observePinned({}, 0)).toMatchObject({ compared: 0, excluded: [{ count: 1 }] });
   expect(await observePinned({ constraints: ['node.hostname == manager-1'] }, 0)).toEqual({
     compared: 1,
+    reasons: [],
     differences: [],
   });
 });
