@@ -138,7 +138,7 @@ test.for([
 test('a program that is missing on the manager is the lab’s', async () => {
   const { trouble } = await follow('pgloader shop\ntrue');
   expect(trouble).toMatchObject([
-    { isOfLab: true, advice: expect.stringContaining('`runbook.packages`') as string },
+    { isOfLab: true, advice: [expect.stringContaining('`runbook.packages`') as string] },
   ]);
 });
 

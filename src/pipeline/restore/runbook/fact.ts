@@ -17,7 +17,7 @@ const SKIPPED: Readonly<Record<string, string>> = {
 export function factOf(
   runbook: PlannedRunbook,
   { exitCode, seconds, traced, needed }: Ended,
-  trouble: readonly Trouble[],
+  trouble: readonly Pick<Trouble, 'line' | 'note'>[],
   foreign: readonly Foreign[],
 ): RunbookFact {
   const { name: file, digest, steps, lines, skipped = [] } = runbook;

@@ -13,7 +13,7 @@ import { type OnArtifact, withRecord } from '../../locate/find-stored.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
 import { factOf } from './fact.ts';
 import type { Foreign } from './foreign.ts';
-import { findTrouble, isComplete, stoppedError, type Trouble, WORKS_AGAIN } from './judge.ts';
+import { findTrouble, isComplete, stoppedError, type Trouble } from './judge.ts';
 import type { BroughtAlong } from './brought-along.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { type Ended, runOnManager } from './run.ts';
@@ -21,6 +21,7 @@ import { withoutPlaced } from './said.ts';
 import { NOTHING_SERVED, type Served } from './servers/serve.ts';
 import { startServices } from './start-services.ts';
 import { pathOf, withoutOldBackup } from './old-backup.ts';
+import { WORKS_AGAIN } from './wording.ts';
 
 export interface FollowedRunbook {
   readonly runbook: PlannedRunbook;

@@ -1,27 +1,24 @@
 // Says what went wrong in a runbook, line by line, and whether that is its own fault or one of the lab.
+import { adviceOf, type Finding } from '../../../model/finding.ts';
 import { RUNBOOK_CONTINUED } from '../../../model/runbook.ts';
-import { formatSeconds } from '../../../support/clock.ts';
 import { DrillError, finding } from '../../../support/errors.ts';
-import { yamlLine } from '../../../support/yaml.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { limitOfLab } from './limits.ts';
 import type { Ended } from './run.ts';
 import { reasonSaid, reasonTold } from './said.ts';
-import { quoteLine, shownLines, shownRunbook } from './shown-line.ts';
+import { shortenLine, shownLines, shownRunbook } from './shown-line.ts';
 import type { Failure } from './trace.ts';
 import { ScriptText } from './asked.ts';
+import { type CommandAt, type FailedCommand, found, NOTES } from './wording.ts';
 
-export interface Trouble {
+/** Its text is one sentence, such as `restore.sh, line 12: …`. It has advice if `isOfLab`. */
+export interface Trouble extends Finding {
   readonly line: number;
-  /** `restore.sh, line 12: …`, one sentence. */
-  readonly text: string;
   /** For the line itself. */
   readonly note: string;
   readonly exitCode: number | null;
   /** Whether it says nothing about the runbook: the lab can't do what the line wants. */
   readonly isOfLab: boolean;
-  /** Set if `isOfLab`. */
-  readonly advice?: string;
 }
 
 const textsOfScripts = new WeakMap<object, ScriptText>();
@@ -59,42 +56,33 @@ export function mayFail(runbook: PlannedRunbook, line: number): boolean {
 export function findTrouble(runbook: PlannedRunbook, ended: Ended, { hasFile = true } = {}): Trouble[] {
   const { traced, exitCode, stopped, seconds } = ended;
   const shown = shownRunbook(runbook);
-  const where = (line: number): string =>
-    (hasFile ? `${runbook.name}, line ${line}: ` : '') + quoteLine(shown[line - 1]);
+  const where = (line: number): CommandAt => ({
+    ...(hasFile && { subject: runbook.name }),
+    line,
+    command: shortenLine(shown[line - 1]),
+  });
   const known = traced.failures.filter(({ line }) => !mayFail(runbook, line));
   const last = traced.last ?? 1;
   const hasFailed = exitCode !== null && exitCode !== 0 && !traced.isComplete;
-  const found = known.map((failure, index): Trouble => {
+  const trouble = known.map((failure, index) => {
     const isEnd = hasFailed && index === known.length - 1 && failure.line === last;
-    const note = isEnd ? 'the runbook ended here' : RUNBOOK_CONTINUED;
-    return {
-      ...describe(
-        runbook,
-        failure,
-        where(failure.line),
-        isEnd ? '' : '. The runbook continued after this error',
-      ),
-      note,
-    };
+    return judgeFailure(runbook, failure, { ...where(failure.line), continued: !isEnd });
   });
   if (stopped === 'asks') {
-    const note = 'it waits for input';
-    const text = `${where(last)} waits for input: add the answer to the list \`runbook.answers\` in the drill file`;
-    found.push({ line: last, text, note, exitCode, isOfLab: false });
+    const asks = found('runbook-waits-for-input', where(last));
+    trouble.push({ ...asks, line: last, note: NOTES.asks, exitCode, isOfLab: false });
   }
   if (stopped === 'hangs') {
-    const note = 'it did not end';
     const line = textOf(runbook).waitingFor(last);
-    const text = `${where(line)} did not end: it made no more progress, so the runbook was stopped after ${formatSeconds(seconds)}`;
-    found.push({ line, text, note, exitCode, isOfLab: false });
+    const hangs = found('runbook-hangs', { ...where(line), stoppedAfterSeconds: seconds });
+    trouble.push({ ...hangs, line, note: NOTES.hangs, exitCode, isOfLab: false });
   }
-  const isExplained = found.at(-1)?.note === 'the runbook ended here' || mayFail(runbook, last);
+  const isExplained = trouble.at(-1)?.note === NOTES.ended || mayFail(runbook, last);
   if (hasFailed && !isExplained)
-    found.push({
-      ...describe(runbook, { line: last, exitCode, said: ended.said }, where(last), ''),
-      note: 'the runbook ended here',
-    });
-  return found;
+    trouble.push(
+      judgeFailure(runbook, { line: last, exitCode, said: ended.said }, { ...where(last), continued: false }),
+    );
+  return trouble;
 }
 
 const IN_CONTAINER = /(?:\bdocker\b|\$\{?\w*(?:DC|COMPOSE|DOCKER)\w*)[^|;&]*\s(?:exec|run)\s/i;
@@ -103,34 +91,36 @@ const REMOVES =
 const NEVER_THERE =
   /no such (?:volume|container|image|network|secret|config|service)|not found|nothing found in stack/i;
 
-/** @param where its line, for people @param more what the script did then */
-function describe(
+function judgeFailure(
   runbook: PlannedRunbook,
   { line, exitCode, said = '', told = '', inside, command, ran }: Failure,
-  where: string,
-  more: string,
-): Omit<Trouble, 'note'> {
+  where: CommandAt & Pick<FailedCommand, 'continued'>,
+): Trouble {
   const own = command ?? [wholeCommand(runbook, line), ran ?? []].flat().join('\n');
   const limit = limitOfLab(exitCode, said, IN_CONTAINER.test(own) && !said.includes(`${runbook.path}: `));
-  const reason = limit?.reason ?? reasonSaid(said, own) ?? reasonTold(told);
   const [removes] = (NEVER_THERE.test(said) && REMOVES.exec(own)) || [];
-  const advice =
-    removes &&
-    `. On a new machine, there is nothing to remove or stop. To ignore this error, add \`${yamlLine({ 'may-fail': [removes] })}\` to \`runbook\``;
   // Of a line of Python, reports may show nothing.
-  const other = command ?? (where.endsWith(quoteLine('…')) ? ran : undefined);
-  const place = inside ?? (other && quoteLine(shownLines([other])[0]));
-  const text = `${where} exited with code ${exitCode}${place ? ` (${place})` : ''}${reason === undefined ? '' : `: ${reason.replace(/\.$/, '')}`}${more}${advice ?? ''}`;
-  return { line, text, exitCode, isOfLab: limit !== undefined, ...(limit && { advice: limit.advice }) };
+  const other = command ?? (where.command === '…' ? ran : undefined);
+  const failed: FailedCommand = {
+    ...where,
+    exitCode,
+    ...(inside && { inside }),
+    ...(inside === undefined && other && { innerCommand: shortenLine(shownLines([other])[0]) }),
+    ...(removes && { removes }),
+  };
+  const error = limit ? undefined : (reasonSaid(said, own) ?? reasonTold(told))?.replace(/\.$/, '');
+  return {
+    ...(limit?.(failed) ?? found('runbook-command-failed', { ...failed, error })),
+    line,
+    note: where.continued ? RUNBOOK_CONTINUED : NOTES.ended,
+    exitCode,
+    isOfLab: limit !== undefined,
+  };
 }
 
 /** Whether the runbook came to its end. */
 export const isComplete = (runbook: PlannedRunbook, { exitCode, traced }: Ended): boolean =>
   exitCode === 0 || traced.isComplete === true || (exitCode !== null && mayFail(runbook, traced.last ?? 1));
-
-/** Something was not ready yet, such as a database server that was still starting. */
-export const WORKS_AGAIN =
-  'the drill ran the runbook a second time, and then no line failed, so the runbook probably has to wait for something before this line';
 
 /**
  * For a runbook that did not come to its end: what it would have brought back is not there.
@@ -141,11 +131,11 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const [first] = trouble;
   const end = trouble.at(-1);
   // After a mistake, what the lab seems to lack may be its consequence: a function of a file that was not read.
-  const isOfLab = first?.advice !== undefined;
+  const isOfLab = first?.isOfLab === true;
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? `${first.advice} Then run the drill again. This result says nothing about the backup.`
+    ? `${adviceOf(first)} Then run the drill again. This result says nothing about the backup.`
     : 'Fix the cause of the first error, and run the drill again. The report shows the result of each line of the runbook.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })

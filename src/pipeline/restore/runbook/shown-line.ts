@@ -26,12 +26,12 @@ export function shownRunbook({
 /** In characters. */
 const LONGEST = 90;
 
-/** Returns the line as part of a sentence: without its comment, and with `…` where its command continues. @param shown as reports show it */
-export function quoteLine(shown = ''): string {
+/** Returns the line without its comment, and with `…` where its command continues. @param shown as reports show it */
+export function shortenLine(shown = ''): string {
   const text = shown
     .trim()
     .replace(/\s+# [^'"]*$/, '')
     .replace(/^(?=[|&])/, '… ')
     .replace(/\s*\\$/, ' …');
-  return `\`${text.length > LONGEST ? `${text.slice(0, LONGEST).trimEnd()}…` : text}\``;
+  return text.length > LONGEST ? `${text.slice(0, LONGEST).trimEnd()}…` : text;
 }

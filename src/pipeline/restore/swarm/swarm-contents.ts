@@ -1,13 +1,14 @@
 // What a swarm file brings for the stacks of a drill, whether it all came back, and how production differs from the compose files.
 import type { Member, ServiceInspection, ServiceSpec } from '../../../lab/engine/api.ts';
 import type { Check } from '../../../model/check.ts';
-import { count } from '../../../support/count.ts';
+import { observed } from '../../../model/observation.ts';
 import { listObjects } from '../../../swarm-backup/engine/probe.ts';
 import { type Manifest, missingObjects, type Objects } from '../../../swarm-backup/file/manifest.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import type { ObjectFacts, StackFacts } from '../../../project/compose/facts.ts';
 import type { NodePlan } from '../../deploy/nodes.ts';
 import type { Session } from '../../deploy/session.ts';
+import { describeSwarmFile, DOES_NOT_PROVE, found, NAME, UNLIKE_PRODUCTION } from './wording.ts';
 
 const KINDS = ['secrets', 'configs', 'networks'] as const;
 
@@ -49,18 +50,14 @@ export function compareWithProduction(
   return [
     ...wanted.flatMap(({ name, fullName, image }) => {
       const before = services.find(({ Spec }) => Spec.Name === fullName);
-      if (!before) return [`${name}: production had no such service when the swarm was backed up`];
+      if (!before) return [UNLIKE_PRODUCTION.newService(name)];
       const ran = imageOf(before);
-      return ran === withoutDigest(image)
-        ? []
-        : [`${name}: production ran ${ran}, its compose file says ${image}`];
+      return ran === withoutDigest(image) ? [] : [UNLIKE_PRODUCTION.otherImage(name, ran, image)];
     }),
     ...labels
       .filter(([key, value]) => !members.some(({ Spec }) => Spec.Labels?.[key] === value))
-      .map(([key, value]) => `no node of production had the label ${key}=${value}: the drill set it`),
-    ...(others.length > 0
-      ? [`not started, since no compose file defines them: ${others.toSorted().join(', ')}`]
-      : []),
+      .map(([key, value]) => UNLIKE_PRODUCTION.newLabel(key, value)),
+    ...(others.length > 0 ? [UNLIKE_PRODUCTION.notStarted(others.toSorted())] : []),
   ];
 }
 
@@ -75,26 +72,24 @@ const imageOf = ({ Spec }: ServiceInspection): string =>
 /** Checks that the swarm has what its file lists, except for the services: the compose files define them again. */
 export const swarmCameBack = (swarm: Swarm, { cluster, objects, createdAt }: Manifest): Check => ({
   kind: 'swarm-of-file',
-  name: 'the swarm state matches its backup',
+  name: NAME,
   required: true,
-  doesNotProve: 'that its secrets have the right values: an expectation can read one in a task',
+  doesNotProve: DOES_NOT_PROVE,
   covers: ['cluster identity', ...KINDS],
   async observe() {
     const { engine } = await swarm.manager();
     const [{ ID }, now] = await Promise.all([engine.swarm.inspect(), listObjects(engine)]);
-    const missing = missingObjects({ ...objects, nodes: [], services: [] }, now).map(
-      ({ kind, name }) =>
-        `the ${kind.slice(0, -1)} ${name} is missing from the restored swarm, although it existed when the backup was made`,
+    const missing = missingObjects({ ...objects, nodes: [], services: [] }, now).map(({ kind, name }) =>
+      found('swarm-object-missing', { kind: kind.slice(0, -1), subject: name }),
     );
-    const found = KINDS.map((kind) => count(objects[kind].length, kind.slice(0, -1)));
-    return {
+    return observed({
       compared: 1 + KINDS.reduce((sum, kind) => sum + objects[kind].length, 0),
       differences: [
-        ...(ID === cluster.id ? [] : [`expected the swarm ${cluster.id}, got ${ID}`]),
+        ...(ID === cluster.id ? [] : [found('swarm-id-changed', { expected: cluster.id, id: ID })]),
         ...missing,
       ],
-      detail: missing[0] ?? `of ${createdAt.slice(0, 10)}, with ${found.join(', ')}`,
-    };
+      detail: missing[0] ?? describeSwarmFile(createdAt, objects),
+    });
   },
 });
 

@@ -19,7 +19,8 @@ test.for([
   [1, 'tar: data.db: Cannot write: No space left on device', 'host of the lab is out of disk space'],
   [137, '', 'interrupted or killed'],
 ] as const)('an error of the lab is none of the runbook: %s %s', ([code, said, reason]) => {
-  expect(limitOfLab(code, said)?.reason).toContain(reason);
+  const failed = { line: 1, command: 'restore', exitCode: code, continued: false };
+  expect(limitOfLab(code, said)?.(failed).text).toContain(reason);
 });
 
 test.for([

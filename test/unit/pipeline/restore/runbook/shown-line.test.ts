@@ -1,7 +1,7 @@
 // What reports show of the lines of a runbook.
 import { expect, test } from 'vitest';
 import { readRunbook } from '../../../../../src/pipeline/restore/runbook/read-runbook.ts';
-import { quoteLine, shownRunbook } from '../../../../../src/pipeline/restore/runbook/shown-line.ts';
+import { shortenLine, shownRunbook } from '../../../../../src/pipeline/restore/runbook/shown-line.ts';
 
 test('of a page, the commands are shown as those of a script, and of the text what is no name or password', () => {
   const page = [
@@ -21,6 +21,6 @@ test('of a page, the commands are shown as those of a script, and of the text wh
 });
 
 test('in a sentence, a long line is cut, and one that goes on ends with a mark', () => {
-  expect(quoteLine(`  docker run ${'x'.repeat(200)}`)).toHaveLength(93);
-  expect(quoteLine('docker run --rm \\')).toBe('`docker run --rm …`');
+  expect(shortenLine(`  docker run ${'x'.repeat(200)}`)).toHaveLength(91);
+  expect(shortenLine('docker run --rm \\')).toBe('docker run --rm …');
 });

@@ -120,7 +120,7 @@ const swarmWith = (secret: string, ID = 'c1'): Swarm => {
 const observe = (swarm: Swarm) => swarmCameBack(swarm, backedUp).observe();
 
 test('a swarm with all that its file lists passes', async () => {
-  expect(await observe(swarmWith('s1'))).toEqual({
+  expect(await observe(swarmWith('s1'))).toMatchObject({
     compared: 3,
     differences: [],
     detail: 'of 2026-12-19, with 1 secret, 0 configs, 1 network',
