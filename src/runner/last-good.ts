@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
-import { describeNewer } from '../pipeline/verify/trends/describe.ts';
+import { describeNewer } from '../pipeline/verify/trends/change-facts.ts';
 import type { BackupPlan, StoredBackup } from '../drill/stored-plan.ts';
 import type { Contents } from '../model/contents.ts';
 import { isOfKind, nameInLedger, type StoredCheck } from '../model/released-words.ts';

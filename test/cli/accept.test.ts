@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { describeChanges } from '../../src/pipeline/verify/trends/describe.ts';
+import { describeChanges } from '../../src/pipeline/verify/trends/change-facts.ts';
 import { contentsFile, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import { rememberCheckNight } from '../../src/pipeline/verify/trends/check-nights.ts';
 import type { Contents } from '../../src/model/contents.ts';

@@ -3,7 +3,7 @@ import { userInfo } from 'node:os';
 import { relative, resolve } from 'node:path';
 import { Command } from 'commander';
 import { acceptedFile, readAccepted, writeAccepted } from '../../pipeline/verify/trends/accepted.ts';
-import { describeChange } from '../../pipeline/verify/trends/describe.ts';
+import { findingOfChange } from '../../pipeline/verify/trends/change-finding.ts';
 import { lossOf } from '../../pipeline/verify/trends/gone.ts';
 import {
   asLoss,
@@ -117,7 +117,7 @@ function describeLoss(one: Loss, memory: Memory | undefined): string {
   if (memory?.kind !== 'backups') return one.name;
   const since = one.ofProduction ? one.takenAt : (memory.nights.at(-2)?.takenAt ?? '');
   const night = { ...memory.nights.at(-1), takenAt: one.takenAt };
-  return describeChange(one.of, { ...one, since }, night);
+  return findingOfChange(one.of, { ...one, since }, night).text;
 }
 
 const ownName = async (): Promise<string> =>

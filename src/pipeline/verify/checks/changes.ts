@@ -2,14 +2,17 @@
 import { acceptCommand, readAccepted } from '../trends/accepted.ts';
 import type { Compared } from '../trends/compared.ts';
 import { findDeletedTogether } from '../trends/deleted-together.ts';
-import { displayName } from '../../../model/display-name.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
 import type { Production } from '../trends/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../trends/remembered.ts';
 import { totalsOf } from '../trends/totals.ts';
+import { found as foundChange } from '../trends/wording/changes.ts';
+import { DOES_NOT_PROVE, found, nameOfCheck } from '../trends/wording/comparison.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Check, Observation } from '../../../model/check.ts';
 import type { Change, Contents } from '../../../model/contents.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { notChecked, unproven } from '../../../model/observation.ts';
 import { SMALLER } from '../../../model/released-words.ts';
 import { splitAtTar } from '../../../sources/archives/inside.ts';
 import { reasonOf } from '../../../support/errors.ts';
@@ -31,13 +34,13 @@ export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext):
   return names.map((name) => ({
     kind: 'has-all',
     subject: name,
-    name: `${name}: nothing is missing compared with earlier backups`,
+    name: nameOfCheck(name),
     required: true,
-    doesNotProve: 'that each row and file has the contents that it had: only their number is compared',
+    doesNotProve: DOES_NOT_PROVE,
     covers: [],
     async observe() {
       const all = await (compared ??= compareAll(restored, context));
-      return all.get(name) ?? { unproven: 'the restored data was not counted' };
+      return all.get(name) ?? unproven(found('restored-data-not-counted'));
     },
   }));
 }
@@ -82,7 +85,7 @@ async function compareAll(
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [
       problems.get(of) ?? [],
-      isCut && !hidesFileNames ? `${displayName(SMALLER)} (${of}): ${smaller.join(', ')}` : [],
+      isCut && !hidesFileNames ? foundChange('smaller-file-examples', { subject: of, paths: smaller }) : [],
     ].flat();
     const observed =
       whyUnproven(restored, compared, changes, unreadable) ??
@@ -111,15 +114,10 @@ function whyUnproven(
 ): Observation | undefined {
   if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
   if (unreadable !== undefined && !before.some(hasMoreThanSize))
-    return {
-      unproven: `${of} could not be compared with an older backup, because the drill could not use the older one: ${unreadable}`,
-    };
+    return unproven(found('earlier-backup-unusable', { subject: of, error: unreadable }));
   const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
   return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))
-    ? {
-        unproven: 'only the size was compared: this backup and the earlier ones have no comparable counts',
-        isOpen: true,
-      }
+    ? notChecked(found('only-size-compared'))
     : undefined;
 }
 
@@ -152,24 +150,22 @@ function withoutRepeats(all: readonly Contents[], now: Contents): Contents[] {
 
 /** Reads production's numbers from counts files and manifests, by service and volume, and what is wrong with a file of counts, by the service of its dump. */
 async function readProduction(restored: RestoredStacks) {
-  const { found, session } = restored;
-  const targets = found.stored.map(({ target }) => target);
+  const { stored, manifests } = restored.found;
+  const targets = stored.map(({ target }) => target);
   const production = new Map<string, Production>();
-  const problems = new Map<string, string>();
-  for (const one of found.stored) {
-    const note = (reason: string): unknown =>
-      problems.set(one.target.name, `not compared with production: ${reason}`);
+  const problems = new Map<string, Finding>();
+  for (const one of stored) {
+    const note = (problem: Finding): unknown => problems.set(one.target.name, problem);
     try {
-      const counts = await readCountsOf(one, { targets, stacks: session.stacks });
+      const counts = await readCountsOf(one, { targets, stacks: restored.session.stacks });
       for (const [name, counted] of Object.entries(counts?.counted ?? {})) production.set(name, counted);
-      if (counts?.problem !== undefined) note(counts.problem);
+      if (counts?.withoutTables !== undefined)
+        note(found('counts-file-without-tables', { path: counts.withoutTables }));
     } catch (error) {
-      note(reasonOf(error));
+      note(found('counts-file-unusable', { error: reasonOf(error) }));
     }
   }
-  const inManifest = found.manifests?.usable.length
-    ? await productionOf(restored)
-    : new Map<string, Production>();
+  const inManifest = manifests?.usable.length ? await productionOf(restored) : new Map<string, Production>();
   for (const [name, recorded] of inManifest) {
     // Only a counts file has the number of stored programs.
     production.set(name, { ...recorded, amounts: { ...production.get(name)?.amounts, ...recorded.amounts } });

@@ -1,7 +1,6 @@
 // What this backup has, and what those before it had that no drill has counted: from the listings of the store, and by loading an earlier dump.
 import { isAccepted } from '../trends/compare.ts';
-import { countFiles, countSmaller } from '../trends/count-files.ts';
-import { DUMP } from '../trends/describe.ts';
+import { countFiles, countSmaller, DUMP } from '../trends/count-files.ts';
 import type { Production } from '../trends/production.ts';
 import type { Remembered } from '../trends/remembered.ts';
 import { isCovered } from '../trends/settle.ts';

@@ -4,6 +4,7 @@ import { contentsFile, readContents } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Manifest } from '../production/manifest/format.ts';
 import type { Check, Observation } from '../../../model/check.ts';
+import { observed } from '../../../model/observation.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { once } from '../../../support/once.ts';
 import { asWallTime } from '../application/application.ts';
@@ -16,6 +17,9 @@ import { judgeDatabases } from '../production/judge-databases.ts';
 import { judgeMounts } from '../production/judge-mount.ts';
 import { type MatchedMount, matchMounts } from '../production/mounts.ts';
 import { judgeProjects, matchProjects } from '../production/projects.ts';
+import { DATABASES_CHECK } from '../production/wording/databases.ts';
+import { MOUNT_DOES_NOT_PROVE, nameOfMountCheck } from '../production/wording/files.ts';
+import { MANIFEST_CHECK, PROVEN_BY_MANIFEST } from '../production/wording/manifests.ts';
 import { type CheckContext, remembering, type RestoredStacks } from './restored.ts';
 
 /** Several checks need these results. The first one computes them, while the restored data is still there. */
@@ -66,8 +70,7 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
   const ofManifest: Check = {
     ...COMMON,
     subject: 'manifest',
-    name: "the backup has a current manifest of the drill's projects",
-    doesNotProve: 'that production was intact when the manifest was written',
+    ...MANIFEST_CHECK,
     observe: async () =>
       problems.length > 0
         ? { unproven: problems.join(' ') }
@@ -76,8 +79,8 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
   const ofMounts = [...groupBy(mounts, ({ name }) => name)].map(([name, copies]): Check => ({
     ...COMMON,
     subject: copies.flatMap(ownEntryOf)[0] ?? name,
-    name: `${name}: nothing is missing compared with production`,
-    doesNotProve: "that each file has production's contents: only a sample is compared by hash",
+    name: nameOfMountCheck(name),
+    doesNotProve: MOUNT_DOES_NOT_PROVE,
     async observe() {
       const compared = await Promise.all(copies.map(({ compare }) => compare()));
       return observe(`files/${name}`, (past) => judgeMounts(compared, past));
@@ -86,8 +89,7 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
   const ofDatabases: Check = {
     ...COMMON,
     subject: 'databases',
-    name: 'no database, table or row is missing compared with production',
-    doesNotProve: "that each row has production's values: only their number is compared",
+    ...DATABASES_CHECK,
     async observe() {
       const history =
         reports === undefined ? {} : await readContents(contentsFile(reports, toDrillFile(drillFile).name));
@@ -161,10 +163,6 @@ export async function provenByManifest(restored: RestoredStacks): Promise<Observ
   const names = restored.found.stored.map(({ target }) => target.name);
   const matches = await Promise.all(names.map((name) => isAsInProduction(restored, name)));
   return names.length > 0 && matches.every(Boolean)
-    ? {
-        compared: names.length,
-        differences: [],
-        detail: "no expectation needs the data, but all of it matches production's manifest",
-      }
+    ? observed({ compared: names.length, differences: [], detail: PROVEN_BY_MANIFEST })
     : undefined;
 }

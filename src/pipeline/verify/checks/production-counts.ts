@@ -1,6 +1,7 @@
 // What the backup job has counted in production, for the entries of a drill; and what `validate` says about it.
 import { posix } from 'node:path';
 import { COUNTS, type Counts, readCounts } from '../trends/counts-file.ts';
+import { describeWithoutTables } from '../trends/wording/comparison.ts';
 import type { CheckedNeed } from '../../../drill/conditions.ts';
 import { count } from '../../../support/count.ts';
 import { hintOf, reasonOf } from '../../../support/errors.ts';
@@ -14,13 +15,18 @@ interface Drill {
   readonly stacks: readonly StackFacts[];
 }
 
+interface CheckedCounts extends Counts {
+  /** The path of the file, if it belongs to the dump of a server and lists no tables. */
+  readonly withoutTables?: string;
+}
+
 const hasServer = (target: Target): boolean => target.kind === 'dump' && !target.file;
 
 /** @returns undefined if the job writes no counts beside this part of the backup @throws as `readCounts` */
 export async function readCountsOf(
   { target, item }: StoredTarget,
   { targets, stacks }: Drill,
-): Promise<(Counts & { readonly problem?: string }) | undefined> {
+): Promise<CheckedCounts | undefined> {
   const folders = targets.filter((one) => one.kind === 'files');
   const counts = await readCounts(item, {
     service: target.name,
@@ -28,10 +34,7 @@ export async function readCountsOf(
     otherNames: new Map(folders.map((one) => [one.name, otherNamesOf(one, stacks)])),
   });
   if (!counts || !hasServer(target) || counts.counted[target.name]?.amounts.tables) return counts;
-  return {
-    ...counts,
-    problem: `${item.path}${COUNTS} lists no tables: the backup job failed to write the row counts to it`,
-  };
+  return { ...counts, withoutTables: `${item.path}${COUNTS}` };
 }
 
 const otherNamesOf = ({ name, source, path }: FilesTarget, stacks: readonly StackFacts[]): string[] => [
@@ -51,12 +54,12 @@ export async function checkCounts(stored: readonly StoredTarget[], drill: Drill)
       if (!counts) continue;
       compared.push(one.target.name, ...Object.keys(counts.counted));
       needs.push(
-        counts.problem === undefined
+        counts.withoutTables === undefined
           ? { subject, state: 'ok', detail: `${one.item.path}${COUNTS}: ${describe(counts)}` }
           : {
               subject,
               state: 'unproven',
-              detail: `the counts file ${counts.problem}`,
+              detail: `the counts file ${describeWithoutTables(counts.withoutTables)}`,
               fix: 'Your backup job writes this file next to the dump, so that the drill can compare the restored row counts with production. Run that part of the job by hand to see the error.',
               isNotice: true,
             },

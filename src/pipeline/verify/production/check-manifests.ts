@@ -1,11 +1,9 @@
 // What `validate` says about production's manifest: what a drill will compare, or how to add one.
 import type { CheckedNeed } from '../../../drill/conditions.ts';
-import { describeAdvice } from '../../../model/production.ts';
-import { formatDate } from '../../../sources/age.ts';
-import { count } from '../../../support/count.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { FoundManifests } from '../../locate/find-manifests.ts';
 import { matchProjects } from './projects.ts';
+import { describeManifest, describeNoManifest } from './wording/manifests.ts';
 
 const subject = 'manifest';
 
@@ -13,14 +11,7 @@ export function checkManifests(
   { usable, problems, advice }: FoundManifests,
   stacks: readonly StackFacts[],
 ): CheckedNeed[] {
-  if (advice)
-    return [
-      {
-        subject,
-        state: 'ok',
-        detail: `the backup has none; it is optional. ${describeAdvice(advice)}`,
-      },
-    ];
+  if (advice) return [{ subject, state: 'ok', detail: describeNoManifest(advice) }];
   const projects = matchProjects(
     usable.map(({ manifest }) => manifest),
     stacks,
@@ -36,14 +27,10 @@ export function checkManifests(
     ];
     const files = mounts.reduce((sum, mount) => sum + mount.files, 0);
     const tables = databases.flatMap((one) => one.tables).length;
-    const contents = manifest.services.some(isOwn)
-      ? `the restore will be compared with ${count(files, 'file')} in ${count(mounts.length, 'mount')} and ${count(tables, 'table')} in ${count(databases.length, 'database')}`
-      : 'it has no project of this drill, so nothing in it will be compared';
-    return {
-      subject,
-      state: 'ok',
-      detail: `${path} (${manifest.node}, ${formatDate(new Date(manifest.endedAt))}): ${contents}`,
-    };
+    const own = manifest.services.some(isOwn)
+      ? { files, mounts: mounts.length, tables, databases: databases.length }
+      : undefined;
+    return { subject, state: 'ok', detail: describeManifest(path, manifest, own) };
   });
   return [...found, ...problems.map((detail): CheckedNeed => ({ subject, state: 'unproven', detail }))];
 }

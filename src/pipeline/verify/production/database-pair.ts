@@ -2,10 +2,12 @@
 import type { Production } from '../trends/production.ts';
 import type { Table } from './manifest/format.ts';
 import type { Counted } from '../../../model/contents.ts';
+import type { Finding } from '../../../model/finding.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import type { RestoredData } from '../../restore/restored-data.ts';
 import type { Restore } from './mounts.ts';
+import { found } from './wording/databases.ts';
 
 export interface RestoredDatabases extends Restore {
   readonly session: Session;
@@ -33,7 +35,7 @@ export interface DatabasePair {
   /** Set for a file without an entry of its own. Its path is private, and `name` is that of its mount. */
   readonly sqlite?: { readonly mount: string; readonly path: string };
   /** Why it cannot be compared. */
-  readonly unknown?: string;
+  readonly unknown?: Finding;
 }
 
 export const emptyPair = (name: string): DatabasePair => ({
@@ -41,6 +43,16 @@ export const emptyPair = (name: string): DatabasePair => ({
   production: { amounts: {}, flaws: {} },
   restored: undefined,
   missingDatabases: [],
+});
+
+export const uncountedInProduction = (name: string, reason: string): DatabasePair => ({
+  ...emptyPair(name),
+  unknown: found('database-not-counted-in-production', { subject: name, reason }),
+});
+
+export const uncountedAfterRestore = (name: string, reason: string): DatabasePair => ({
+  ...emptyPair(name),
+  unknown: found('database-not-counted-after-restore', { subject: name, reason }),
 });
 
 export const toProduction = (
@@ -65,5 +77,5 @@ export const toProduction = (
 });
 
 /** A runbook does not say which file of the backup it loads where. */
-export const newestBackup = ({ found }: Restore): Date | undefined =>
-  found.stored.map(({ item }) => item.changedAt).toSorted((a, b) => +b - +a)[0];
+export const newestBackup = ({ found: { stored } }: Restore): Date | undefined =>
+  stored.map(({ item }) => item.changedAt).toSorted((a, b) => +b - +a)[0];

@@ -1,11 +1,12 @@
 // Turns the tables and rows that production had, and the restore lacks, into findings.
-import { describeChange } from '../trends/describe.ts';
+import { findingOfChange } from '../trends/change-finding.ts';
 import { compareWithProduction } from '../trends/production.ts';
 import type { Remembered } from '../trends/remembered.ts';
 import type { Change, Contents } from '../../../model/contents.ts';
-import { count } from '../../../support/count.ts';
-import type { Finding, Judged, Past } from '../application/findings.ts';
+import type { Finding as Worded } from '../../../model/finding.ts';
+import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { DatabasePair } from './databases.ts';
+import { describeComparedCounts, found } from './wording/databases.ts';
 
 /** @param history shows how fast each table changes */
 export function judgeDatabases(
@@ -13,9 +14,7 @@ export function judgeDatabases(
   history: Remembered,
   { settle }: Pick<Past, 'settle'>,
 ): Judged {
-  const unknown = pairs.flatMap(({ name, unknown: reason }) =>
-    reason === undefined ? [] : `${name} is not fully compared with production: ${reason}`,
-  );
+  const unknown = pairs.flatMap((pair) => pair.unknown ?? []);
   const tables = pairs.flatMap(({ production, restored }) =>
     Object.keys((restored && production.amounts.tables) ?? {}).map((name) => production.tables?.[name]),
   );
@@ -25,15 +24,14 @@ export function judgeDatabases(
   return {
     findings: [
       ...findings,
-      ...unknown.map((text): Finding => ({ thing: '', text, is: 'remark', number: 0 })),
+      ...unknown.map((one): Finding => ({ ...one, thing: '', is: 'remark', number: 0 })),
     ],
     usual: {},
     compared,
-    detail:
-      compared === 0
-        ? (unknown[0] ?? 'the manifest has no table that this drill restores')
-        : `compared ${count(compared, 'count')} with production${estimated > 0 ? `; ${estimated} of them estimated or unknown` : ''}`,
-    excluded: unknown.map((what) => ({ what, count: 1 })),
+    ...(compared === 0
+      ? notCheckedFor([unknown[0] ?? found('no-restored-table-in-manifest')])
+      : { detail: describeComparedCounts(compared, estimated) }),
+    excluded: unknown.map(({ text }) => ({ what: text, count: 1 })),
   };
 }
 
@@ -50,18 +48,13 @@ function findMissing(pair: DatabasePair, history: readonly Contents[]): Finding[
   const databases = missingDatabases.map(({ name, tables, rows }) =>
     wholeLoss(
       `${server}/${name}`,
-      `the database ${name} (${server}) is missing: production had ${count(tables, 'table')} with ${count(rows, 'row')} in it`,
+      found('production-database-missing', { subject: server, database: name, tables, rows }),
     ),
   );
   if (!restored)
     return databases.length > 0 || isUncounted(pair) || !countsOf(pair).some((number) => number > 0)
       ? databases
-      : [
-          wholeLoss(
-            server,
-            `the data of ${server} is missing: production had it, and the drill does not restore it`,
-          ),
-        ];
+      : [wholeLoss(server, found('production-data-not-restored', { subject: server }))];
   const now: Contents = { ...restored, takenAt: takenAt.toISOString(), backup: '', release: '' };
   const before = history.filter((one) => one.takenAt < now.takenAt);
   return [
@@ -70,14 +63,14 @@ function findMissing(pair: DatabasePair, history: readonly Contents[]): Finding[
   ];
 }
 
-const wholeLoss = (thing: string, text: string): Finding => ({ thing, text, is: 'fault', number: 1 });
+const wholeLoss = (thing: string, loss: Worded): Finding => ({ ...loss, thing, is: 'fault', number: 1 });
 
 /** What is accepted is the missing share in percent, so an excluded table may grow. That share may double. */
 function toFinding(server: string, change: Change, now: Contents): Finding {
   const percent = change.before ? 100 * (1 - (change.now ?? 0) / change.before) : 100;
   return {
+    ...findingOfChange(server, change, now),
     thing: `${server}/${change.name}`,
-    text: describeChange(server, change, now),
     is: change.isLoss ? 'fault' : 'remark',
     number: percent,
     coveredBy: percent / 2,

@@ -1,12 +1,12 @@
 // Turns the differences of a mount into findings. Names below its top directories are shown only on a terminal and with `--in-full`.
-import { count } from '../../../support/count.ts';
+import type { Finding as Worded } from '../../../model/finding.ts';
 import { noteInFull } from '../../../support/redaction/in-full.ts';
 import { noteGaps } from '../../../support/redaction/left-out.ts';
 import { sha256 } from '../../../support/sha256.ts';
-import { formatSize } from '../../../support/size.ts';
-import type { Finding, Judged, Past } from '../application/findings.ts';
+import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { ComparedMount } from './compare-mount.ts';
 import { type Difference, Differences, merge } from './differences.ts';
+import { describeComparedFiles, found, foundOnNode, onNode } from './wording/files.ts';
 
 /** More missing directories than these are one finding. */
 const MOST_DIRECTORIES = 20;
@@ -17,19 +17,26 @@ const CONFIGURATION = /(?:config|settings)\.(?:php|py|rb|js|json|xml|ya?ml)$|\.(
 
 /** @param copies the same mount on each node, or in each replica */
 export function judgeMounts(copies: readonly ComparedMount[], past: Pick<Past, 'usual' | 'settle'>): Judged {
-  const judged = copies.map((one) => judgeMount(one, past));
-  const onNode = (text: string, index: number): string =>
-    copies.length > 1 ? `${text} (node ${copies[index]?.manifest.node})` : text;
+  const judged = copies.map((one) => {
+    const own = judgeMount(one, past);
+    return copies.length > 1 ? withNode(own, one.manifest.node) : own;
+  });
   return {
-    findings: judged.flatMap(({ findings }, index) =>
-      findings.map((one) => ({ ...one, text: onNode(one.text, index) })),
-    ),
+    findings: judged.flatMap(({ findings }) => findings),
     usual: Object.fromEntries(judged.flatMap(({ usual }) => Object.entries(usual))),
     compared: judged.reduce((sum, { compared }) => sum + compared, 0),
-    detail: judged.map(({ detail }, index) => onNode(detail, index)).join('; '),
+    detail: judged.map(({ detail }) => detail).join('; '),
+    whyNotChecked: judged.flatMap(({ whyNotChecked = [] }) => whyNotChecked),
     excluded: judged.flatMap(({ excluded = [] }) => excluded),
   };
 }
+
+const withNode = ({ findings, detail, whyNotChecked = [], ...rest }: Judged, node: string): Judged => ({
+  ...rest,
+  findings: findings.map((one) => foundOnNode(one, node)),
+  detail: onNode(detail, node),
+  whyNotChecked: whyNotChecked.map((one) => foundOnNode(one, node)),
+});
 
 function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' | 'settle'>): Judged {
   const {
@@ -45,15 +52,14 @@ function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' 
   const lost = new Differences();
   for (const one of [...mount.differences, ...stillThere]) lost.add(one);
   const judge = (one: Difference): Finding => settle(toFinding(one, mount));
-  const isOpen = (one: Difference): boolean => settle({ ...identify(one, name), text: '' }).is === 'fault';
+  const isOpen = (one: Difference): boolean =>
+    settle({ ...describe(one, name, mount), ...identify(one, name) }).is === 'fault';
   const between = sumFiles(deleted) - sumFiles(stillThere);
   const remarks = [
-    ...(between > 0
-      ? [
-          `${name}: ${count(between, 'file was', 'files were')} created or deleted between the manifest and the backup; that is not counted as a loss`,
-        ]
-      : []),
-    ...(unknown === undefined ? [] : [`${name} is not fully compared with production: ${unknown}`]),
+    ...(between > 0 ? [found('files-changed-after-manifest', { subject: name, files: between })] : []),
+    ...(unknown === undefined
+      ? []
+      : [found('production-mount-not-fully-listed', { subject: name, reason: unknown })]),
   ];
   const witnesses = [...stillThere, ...deleted.toSorted((a, b) => b.files - a.files)].slice(
     0,
@@ -62,19 +68,21 @@ function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' 
   return {
     findings: [
       ...summarise(lost.list(), isOpen).map(judge),
-      ...remarks.map((text): Finding => ({ thing: name, text, is: 'remark', number: 0 })),
+      ...remarks.map((one): Finding => ({ ...one, thing: name, is: 'remark', number: 0 })),
     ],
     usual: Object.fromEntries(
       witnesses.flatMap(({ witness }) => (witness ? [[witness, missingSince(witness)] as const] : [])),
     ),
     compared,
-    detail:
-      compared === 0
-        ? (unknown ?? 'production had no file in it')
-        : `compared ${count(compared, 'file')} with production, ${hashed} of them by hash`,
+    ...(compared === 0
+      ? notCheckedFor([whyNoFile(unknown)])
+      : { detail: describeComparedFiles(compared, hashed) }),
     excluded: unknown === undefined ? [] : [{ what: unknown, count: 1 }],
   };
 }
+
+const whyNoFile = (reason: string | undefined): Worded =>
+  reason === undefined ? found('production-mount-empty') : found('production-mount-not-listed', { reason });
 
 const sumFiles = (all: readonly Difference[]): number => all.reduce((sum, { files }) => sum + files, 0);
 
@@ -86,7 +94,7 @@ function summarise(all: readonly Difference[], isOpen: (one: Difference) => bool
 }
 
 /** An accepted exclusion may grow without limit. Any other accepted difference may double. */
-function identify({ cause, id, pattern, files }: Difference, mount: string): Omit<Finding, 'text'> {
+function identify({ cause, id, pattern, files }: Difference, mount: string): Omit<Finding, keyof Worded> {
   const isExclusion = cause === 'directory' || cause === 'key' || cause === 'kind';
   const hasPublicName = (cause === 'directory' || cause === 'key') && !pattern.includes('/');
   return {
@@ -105,47 +113,35 @@ function toFinding(difference: Difference, mount: ComparedMount): Finding {
   const isOneOfMany = path === pattern && cause !== 'directory' && cause !== 'key' && cause !== 'kind';
   const isPrivate = isOneOfMany && /^[^/]+$/.test(path) && !CONFIGURATION.test(path);
   const shown = isPrivate ? '…' : path.replace(/\/.*/s, '/…');
-  const text = describe(difference, inMount(mount.name, shown), mount);
-  const inFull = describe(difference, inMount(mount.name, path), mount);
-  noteGaps(inFull, text);
+  const finding = describe(difference, inMount(mount.name, shown), mount);
+  const inFull = describe(difference, inMount(mount.name, path), mount).text;
+  noteGaps(inFull, finding.text);
   noteInFull(inFull);
-  const isUndefined =
-    cause === 'directory' && pattern === '' && !mount.isDeclared && mount.entries.length === 0;
-  return { ...identify(difference, mount.name), text, ...(isUndefined && { advice: DEFINE_IT }) };
+  return { ...finding, ...identify(difference, mount.name) };
 }
 
-const DEFINE_IT =
-  'Add it to the compose files, and add a target for it under `restore` in the drill file. If this data is not needed, run the suggested `accept` command';
+const CODES = {
+  kind: 'production-files-missing',
+  some: 'production-files-missing',
+  outdated: 'files-older-than-production',
+  size: 'file-size-differs-from-production',
+  hash: 'file-hash-differs-from-production',
+  emptied: 'production-files-emptied',
+  smaller: 'files-smaller-than-production',
+} as const;
 
 function describe(
   { cause, pattern, files, bytes }: Difference,
   path: string,
-  { isDeclared, entries, mount }: ComparedMount,
-): string {
-  const amount = `${count(files, 'file')} (${formatSize(bytes)})`;
-  const subject = files === 1 ? `${path} is` : `${amount} in ${path} are`;
-  const kind = mount.kind === 'bind' ? 'bind mount' : 'volume';
-  switch (cause) {
-    case 'directory':
-      if (files === 0) return `the directory ${path} is missing: production had it, without files so far`;
-      if (pattern !== '' || entries.length > 0)
-        return `the directory ${path} is missing: production had ${amount} in it`;
-      return isDeclared
-        ? `the ${kind} ${path} is not restored, but production had ${amount} in it`
-        : `the ${kind} ${path} is not restored, because the compose files of the drill do not define it. Production had ${amount} in it`;
-    case 'key':
-      return `the key or secret file ${path} is missing: production had it`;
-    case 'kind':
-    case 'some':
-      return `${subject} missing: production had ${files === 1 ? 'it' : 'them'}`;
-    case 'outdated':
-      return `${subject} missing or outdated: the backup has an older state than production had`;
-    case 'size':
-    case 'hash':
-      return `${subject} damaged: the ${cause} differs from production's, and the modification time is the same`;
-    case 'emptied':
-      return `${subject} empty: production had data there`;
-    case 'smaller':
-      return `${subject} smaller than in production`;
-  }
+  { name: subject, isDeclared, entries, mount }: ComparedMount,
+): Worded {
+  if (cause === 'key') return found('production-secret-file-missing', { subject, path });
+  if (cause !== 'directory')
+    return found(CODES[cause], { subject, path, files, ...(files !== 1 && { bytes }) });
+  const isWhole = pattern === '' && entries.length === 0;
+  const whole = { subject, files, bytes, isBindMount: mount.kind === 'bind' };
+  if (isWhole && !isDeclared) return found('production-mount-not-defined', whole);
+  return isWhole && files > 0
+    ? found('production-mount-not-restored', whole)
+    : found('production-directory-missing', { subject, path, files, bytes });
 }

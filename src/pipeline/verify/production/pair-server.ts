@@ -4,7 +4,13 @@ import { DATABASES } from '../../../databases/all.ts';
 import { nameOfDefinition } from '../../../databases/common/definition.ts';
 import type { SqlServer } from '../../../databases/sql-server.ts';
 import type { Database, ServerRecord, Table } from './manifest/format.ts';
-import { type DatabasePair, emptyPair, toProduction } from './database-pair.ts';
+import {
+  type DatabasePair,
+  emptyPair,
+  toProduction,
+  uncountedAfterRestore,
+  uncountedInProduction,
+} from './database-pair.ts';
 import type { ServerSource } from './server-sources.ts';
 
 interface RestoredServer {
@@ -22,7 +28,7 @@ export function pairServer(
   { name, sources, configured, isExcluded }: RestoredServer,
 ): DatabasePair[] {
   if (record.unknown !== undefined && record.databases.length === 0)
-    return [{ ...emptyPair(name), unknown: `not counted in production: ${record.unknown}` }];
+    return [uncountedInProduction(name, record.unknown)];
   const { sql, count } = DATABASES.find((one) => one.name === record.product) ?? {};
   // A drill's variables may give the image's database another name than in production.
   const connectedTo = ({ database = configured }: ServerSource): string | undefined =>
@@ -50,8 +56,7 @@ export function pairServer(
 
   const [first = emptyPair(name), ...others] = sources.map((source): DatabasePair => {
     const { counted, uncounted, takenAt, isDump } = source;
-    if (uncounted !== undefined)
-      return { ...emptyPair(source.name), unknown: `not counted after the restore: ${uncounted}` };
+    if (uncounted !== undefined) return uncountedAfterRestore(source.name, uncounted);
     const own = located.flatMap(({ database, found }) =>
       found?.source === source ? { ...found, name: database.name } : [],
     );
@@ -76,9 +81,7 @@ export function pairServer(
         .filter(({ tables }) => tables.some(({ rows }) => rows !== 0))
         .map((one) => ({ name: one.name || name, tables: one.tables.length, rows: sumRows(one.tables) }));
   const unreadable = absent.flatMap((one) =>
-    one.unknown === undefined
-      ? []
-      : { ...emptyPair(`${name}/${one.name}`), unknown: `not counted in production: ${one.unknown}` },
+    one.unknown === undefined ? [] : uncountedInProduction(`${name}/${one.name}`, one.unknown),
   );
   return [
     ...(sources.length + missingDatabases.length > 0 ? [{ ...first, missingDatabases }] : []),

@@ -10,9 +10,16 @@ import { currentSignal } from '../../../support/trace.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { filesInBackup, findDatabaseFile } from './database-files.ts';
-import { type DatabasePair, emptyPair, type RestoredDatabases, toProduction } from './database-pair.ts';
+import {
+  type DatabasePair,
+  type RestoredDatabases,
+  toProduction,
+  uncountedAfterRestore,
+  uncountedInProduction,
+} from './database-pair.ts';
 import { type MatchedMount, matchMounts } from './mounts.ts';
 import { matchProjects } from './projects.ts';
+import { UNCOUNTED } from './wording/databases.ts';
 
 /** For all files together. */
 const BUDGET = minutes(5);
@@ -55,7 +62,7 @@ async function pairEntry(
 ): Promise<DatabasePair | undefined> {
   const counted = data.entries.get(target.name)?.counted;
   if (!counted) return undefined;
-  if (record.unknown !== undefined) return notCounted(target.name, record.unknown);
+  if (record.unknown !== undefined) return uncountedInProduction(target.name, record.unknown);
   const isExact = await lacksOnlyWal(manifest, record, filesInBackup(item), posix.basename(item.path));
   return toPair(target.name, record, counted, { takenAt: item.changedAt, isExact });
 }
@@ -68,20 +75,15 @@ async function pairAmongFiles(
 ): Promise<DatabasePair | undefined> {
   const { name, manifest } = matched;
   const sqlite = { mount: name, path: record.path };
-  const unknown = (reason: string): DatabasePair => ({
-    ...emptyPair(name),
-    sqlite,
-    unknown: `not counted after the restore: ${reason}`,
-  });
-  if (record.unknown !== undefined) return { ...notCounted(name, record.unknown), sqlite };
+  const unknown = (reason: string): DatabasePair => ({ ...uncountedAfterRestore(name, reason), sqlite });
+  if (record.unknown !== undefined) return { ...uncountedInProduction(name, record.unknown), sqlite };
   if (record.tables.length === 0) return undefined;
-  if (monotonic() >= deadline) return unknown('other files have used up the time budget');
+  if (monotonic() >= deadline) return unknown(UNCOUNTED.outOfTime);
   const found = await findDatabaseFile(matched, record.path, restored);
   if (!found) return undefined;
   const { files, path, takenAt } = found;
   const counted = await countDatabaseFile(files, path, { deadline, signal: currentSignal() });
-  if (!counted.isConclusive)
-    return unknown(counted.unknown ?? 'the file kept changing, or counting timed out');
+  if (!counted.isConclusive) return unknown(counted.unknown ?? UNCOUNTED.inconclusive);
   // A table that is readable only in production is missing.
   const tables = Object.fromEntries(
     counted.tables.flatMap((one) => (one.rows === null ? [] : [[one.name, one.rows] as const])),
@@ -99,11 +101,6 @@ async function pairAmongFiles(
     sqlite,
   };
 }
-
-const notCounted = (name: string, reason: string): DatabasePair => ({
-  ...emptyPair(name),
-  unknown: `not counted in production: ${reason}`,
-});
 
 const toPair = (
   name: string,

@@ -1,8 +1,9 @@
 // Finds this drill's projects among those of production.
 import type { Manifest, ServiceRecord } from './manifest/format.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
-import type { Judged, Past } from '../application/findings.ts';
+import { type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
+import { describeWritten, found } from './wording/manifests.ts';
 
 /**
  * Returns the drill's stacks by their names in production. Compose names a project after its directory, which differs between checkouts.
@@ -48,27 +49,24 @@ export function judgeProjects(
   stacks: readonly StackFacts[],
   { usual, settle }: Pick<Past, 'usual' | 'settle'>,
 ): Judged {
-  const found = [...matchProjects(manifests, stacks).values()].map(({ name }) => name);
+  const matched = [...matchProjects(manifests, stacks).values()].map(({ name }) => name);
   const findings = stacks
-    .filter(({ name }) => !found.includes(name))
+    .filter(({ name }) => !matched.includes(name))
     .map(({ name }) =>
       settle({
+        ...found('project-not-in-manifest', { project: name }),
         thing: name,
-        text: `the manifest has no project ${name}`,
-        advice:
-          "Write the manifest while the containers exist, and use production's project name in the drill",
         is: Object.hasOwn(usual, name) ? 'doubt' : 'remark',
         number: 1,
       }),
     );
-  const written = manifests.map(
-    ({ node, startedAt }) => `on ${node} at ${startedAt.slice(0, 16).replace('T', ' ')} UTC`,
-  );
   return {
     findings,
-    usual: { ...usual, ...Object.fromEntries(found.map((name) => [name, 'found'])) },
-    sound: found,
-    compared: found.length,
-    detail: found.length > 0 ? `written ${written.join(', and ')}` : 'the manifest has none of them',
+    usual: { ...usual, ...Object.fromEntries(matched.map((name) => [name, 'found'])) },
+    sound: matched,
+    compared: matched.length,
+    ...(matched.length > 0
+      ? { detail: describeWritten(manifests) }
+      : notCheckedFor([found('manifest-of-other-projects')])),
   };
 }

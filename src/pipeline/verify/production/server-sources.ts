@@ -10,6 +10,7 @@ import type { Target } from '../../../project/drill-file/targets.ts';
 import { findKept } from '../../../project/mounts/kept.ts';
 import { countRestored } from './count-restored.ts';
 import { newestBackup, type RestoredDatabases } from './database-pair.ts';
+import { UNCOUNTED } from './wording/databases.ts';
 
 export interface ServerSource {
   readonly name: string;
@@ -60,7 +61,7 @@ export async function findSources(
     isDump: false,
     counted: { amounts: {}, flaws: {} },
   };
-  if (copied?.part) return [{ ...source, uncounted: 'only a part of its files was restored' }];
+  if (copied?.part) return [{ ...source, uncounted: UNCOUNTED.partOnly }];
   try {
     return [{ ...source, counted: await countRestored(restored, service) }];
   } catch (error) {

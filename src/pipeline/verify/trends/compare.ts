@@ -10,6 +10,7 @@ import {
 import { findArchived, reasonFor } from './reasons.ts';
 import { keyOf, type Known, lowestUsual, readSeries } from './series.ts';
 import { ALL, countTogether, total } from './count-files.ts';
+import { BECAUSE } from './wording/because.ts';
 
 /**
  * Returns what the backups before had, and this one has not: the largest loss first, then what has an ordinary reason. A loss is found again
@@ -93,7 +94,7 @@ function findMissing(known: readonly Known[], now: Contents, accepted: readonly 
     // A migration drops a few tables; what takes many of them is a loss, whatever else happened that day.
     ...explain(tables, Math.max(3, series.size / 4)),
     ...explain(own, Math.max(10, hashes.size / 4)),
-    ...explain(folders.filter(isArchived), Infinity, 'older folders went the same way'),
+    ...explain(folders.filter(isArchived), Infinity, BECAUSE.archived),
     ...rest,
     ...findFlaws(known, now),
   ].filter((one) => !isAccepted(accepted, one, now, last));

@@ -19,8 +19,10 @@ export interface CountedFile {
 /** Folders at the top of a volume that are counted one by one; with more, as in a cache, only all together. */
 const MOST_FOLDERS = 500;
 /** Files that are in no folder, and those of all folders where there are too many. */
-const TOP = '.';
+export const TOP = '.';
 export const ALL = '*';
+/** The size of a dump is compared where its rows were not counted. No folder has a slash in its name. */
+export const DUMP = '/dump';
 
 export const total = (numbers: Numbers = {}): number =>
   Object.values(numbers).reduce((sum, number) => sum + number, 0);

@@ -1,6 +1,7 @@
 // Finds files that went with their rows. A faulty backup loses one or the other; an application deletes both.
 import type { Change, Contents, Numbers } from '../../../model/contents.ts';
 import { countTogether, decreases, total } from './count-files.ts';
+import { BECAUSE } from './wording/because.ts';
 
 /** A database or a volume. */
 interface History {
@@ -43,9 +44,9 @@ export function findDeletedTogether(
       .flatMap((folder) => {
         const ofFiles = {
           ...folder.source,
-          because: `the files went with their rows in ${table.names.join(', ')}`,
+          because: BECAUSE.filesWentWithRows(table.names),
         };
-        const ofRows = { ...table.source, because: `the rows went with their files in ${folder.source.of}` };
+        const ofRows = { ...table.source, because: BECAUSE.rowsWentWithFiles(folder.source.of) };
         return [
           ...each('folders', folder.names, ofFiles),
           ...each('bytes', folder.names, ofFiles),

@@ -1,12 +1,17 @@
 // A backup that came back in an earlier drill, and is no longer the newest one: it was removed, or the store was put back to an older state.
 import type { Accepted, Change, Contents } from '../../../model/contents.ts';
 import { nameOfGoneBackup } from '../../../model/released-words.ts';
+import { BECAUSE } from './wording/because.ts';
 
 type Backup = Pick<Contents, 'backup' | 'takenAt'>;
 
 /** As `accept` records it. */
 export const lossOf = (gone: Backup) =>
   ({ kind: 'flaws', name: nameOfGoneBackup(gone.backup, gone.takenAt), before: 0, now: 1 }) as const;
+
+/** Returns the backup and its time from the name of such a loss, which is all that `*.accepted.json` has of them. Undefined for other flaws. */
+export const goneBackupIn = (flaw: string): string | undefined =>
+  /^the newest backup is older than (.+ UTC), which came back before$/.exec(flaw)?.[1];
 
 /**
  * Returns the last backup that drills know, if it is newer than this one. A day of changes may be lost with it, though this one is complete.
@@ -32,5 +37,5 @@ export const changeOf = (gone: Backup, now: Backup, reason: string | undefined):
   ...lossOf(gone),
   since: now.takenAt,
   isLoss: reason === undefined,
-  ...(reason !== undefined && { because: `accepted: ${reason}` }),
+  ...(reason !== undefined && { because: BECAUSE.accepted(reason) }),
 });

@@ -1,54 +1,56 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
-import { notChecked, type Observation } from '../../../model/check.ts';
+import type { Observation } from '../../../model/check.ts';
 import type { Change, Contents, Counted } from '../../../model/contents.ts';
-import { count } from '../../../support/count.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { notChecked, observed } from '../../../model/observation.ts';
+import { describeChanges, type ListedChange } from './change-facts.ts';
+import { isOfOneObject } from './change-finding.ts';
 import { compareContents, partMissing } from './compare.ts';
 import type { Compared } from './compared.ts';
-import { describeChanges, isSentence } from './describe.ts';
 import { compareWithProduction, type Production } from './production.ts';
 import { settleChanges } from './settle.ts';
-
-const REPORTED = 'see the comparison with production';
+import { BECAUSE } from './wording/because.ts';
+import { describeNoLoss, found } from './wording/comparison.ts';
 
 /** @param accept returns the command that accepts a loss of this name @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
 export function observeChanges(
   accept: (name: string) => string,
   compared: Compared,
   changes: readonly Change[],
-  notes: readonly string[] = [],
+  notes: readonly Finding[] = [],
 ): Observation {
   const { of, before, production } = compared;
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
-    return notChecked(
-      'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
-    );
+    return notChecked(found('no-earlier-counts'));
   const comparable = countComparable(compared, changes);
-  if (comparable === 0)
-    return notChecked('no count of an earlier backup or of production is comparable with this backup');
-  const facts = describeChanges(compared, changes, accept);
-  const differences = facts.filter(({ isLoss }) => isLoss).map(({ text }) => text);
-  const others = [
-    ...(production ? ['what production counted'] : []),
-    ...(last === undefined
-      ? []
-      : [`${count(before.length, 'backup')} before, the last of ${last.slice(0, 10)}`]),
+  if (comparable === 0) return notChecked(found('no-comparable-counts'));
+  const listed: ListedChange[] = [
+    ...notes.map((finding) => ({ finding, isLoss: false })),
+    ...describeChanges(compared, changes, accept),
   ];
-  return {
+  const differences = listed.flatMap(({ finding, isLoss }) => (isLoss ? finding : []));
+  const comparison = {
+    of,
+    production: production !== undefined,
+    backups: before.length,
+    last: last ?? null,
+    changes: listed.map(({ finding, ...fact }) => ({ text: finding.text, ...fact })),
+  };
+  return observed({
     compared: comparable,
     differences,
     ...(differences.length === 0 && {
-      detail: `no ${changes.some(({ because }) => because === REPORTED) ? 'further ' : ''}loss, compared with ${others.join(' and ')}`,
+      detail: describeNoLoss(comparison, { isFurther: isAnyReported(compared, changes) }),
     }),
-    comparison: {
-      of,
-      production: production !== undefined,
-      backups: before.length,
-      last: last ?? null,
-      changes: [...notes.map((text) => ({ text, isLoss: false })), ...facts],
-    },
-  };
+    comparison,
+    remarks: listed.flatMap(({ finding, isLoss }) => (isLoss ? [] : finding)),
+  });
 }
+
+/** Whether one of the changes is left to the comparison with production. */
+const isAnyReported = (compared: Compared, changes: readonly Change[]): boolean =>
+  findShortfalls(compared).some((one) => one.isLoss && has(changes, one));
 
 /** Counts what could have been lost: only what an earlier backup or production had, of the kinds that were counted in this backup. */
 function countComparable({ now, before, production }: Compared, changes: readonly Change[]): number {
@@ -94,12 +96,12 @@ export function listChanges(compared: Compared): Change[] {
   const missing = shortfalls.filter((one) => !inManifest.includes(one.kind) && !isLeftOut(one));
   const guesses = compareContents(before, now, own).filter((change) => !has(missing, change));
   const since = settleChanges(guesses, compared).map((change) =>
-    has(shortfalls, change) ? { ...change, isLoss: false, because: REPORTED } : change,
+    has(shortfalls, change) ? { ...change, isLoss: false, because: BECAUSE.reported } : change,
   );
   // Some flaws need no comparison: the next insert fails.
   const faults = Object.entries(now.flaws)
     .map(([name, number]) => ({ kind: 'flaws' as const, name, before: 0, now: number }))
-    .filter((one) => one.now > 0 && isSentence(one.name) && !has([...since, ...own], one))
+    .filter((one) => one.now > 0 && isOfOneObject(one.name) && !has([...since, ...own], one))
     .map((one) => ({ ...one, since: now.takenAt, isLoss: true }));
   const all = [...missing, ...faults, ...since];
   return [...all.filter(({ isLoss }) => isLoss), ...all.filter(({ isLoss }) => !isLoss)];

@@ -2,6 +2,7 @@
 import type { Accepted, Change, Contents } from '../../../model/contents.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import type { Known, Series } from './series.ts';
+import { BECAUSE } from './wording/because.ts';
 
 /** The tables in which Rails, Django, Flyway, Liquibase, Prisma and others list what has changed the schema. */
 const MIGRATIONS = /migration|schema_history|schema_version|changelog|goose_db_version/i;
@@ -17,12 +18,12 @@ export function reasonFor(
     return MIGRATIONS.test(name) && number > 1 ? { name, hasGrown: (tables[name] ?? 0) > number } : [];
   });
   const grown = migrations.find(({ hasGrown }) => hasGrown);
-  if (grown) return `${grown.name} has grown`;
+  if (grown) return BECAUSE.migrated(grown.name);
   // One that was missing and is back is not new.
   if (known.hashes.size > 0 && Object.keys(definitions).some((name) => !known.hashes.has(name)))
-    return 'there are new definitions';
+    return BECAUSE.newDefinitions;
   // A new image without a migration, where migrations are listed, has changed nothing in the database.
-  return migrations.length === 0 && last.release !== release ? 'there is a new release' : undefined;
+  return migrations.length === 0 && last.release !== release ? BECAUSE.newRelease : undefined;
 }
 
 /** `2026-02` and `2026-03` are in one series. */

@@ -1,5 +1,6 @@
 // Notices that a repository has lost most of its backups. Retention thins them out or drops the oldest few, and is no finding.
 import type { Accepted, Change, Retained } from '../../../model/contents.ts';
+import { BECAUSE } from './wording/because.ts';
 
 /** The name of the finding in `*.accepted.json`. */
 export const OLDER_BACKUPS = 'older backups';
@@ -45,6 +46,6 @@ export const lossOfOlder = ({ had, left }: NonNullable<Retained['lost']>) =>
 export function changesOfRetained(retained: Retained | undefined): Change[] {
   if (!retained?.lost) return [];
   const { lost, oldestAt } = retained;
-  const because = `${lost.gone} disappeared; the oldest backup is now from ${oldestAt.slice(0, 10)}`;
+  const because = BECAUSE.backupsDisappeared(lost.gone, oldestAt);
   return [{ ...lossOfOlder(lost), since: lost.until, isLoss: true, because }];
 }

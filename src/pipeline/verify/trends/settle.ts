@@ -1,12 +1,11 @@
 // Replaces a guess from earlier backups with what this run knows: that production itself has deleted something.
 import type { Change, Contents, Numbers } from '../../../model/contents.ts';
+import { isOfOneObject } from './change-finding.ts';
 import type { Compared } from './compared.ts';
-import { ALL, decreases, total } from './count-files.ts';
-import { DUMP, isSentence } from './describe.ts';
+import { ALL, decreases, DUMP, total } from './count-files.ts';
 import { isPrivilege, type Production } from './production.ts';
 import { KNOWN_AFTER, stepsOf } from './series.ts';
-
-const AS_MANY = 'production has as many';
+import { BECAUSE } from './wording/because.ts';
 
 /** @param changes as the comparison with earlier backups has found them */
 export function settleChanges(changes: readonly Change[], compared: Compared): Change[] {
@@ -20,7 +19,7 @@ export function settleChanges(changes: readonly Change[], compared: Compared): C
       deletions.find((one) => one.kind === kind && one.name === name && one.since === since)?.because;
     if (because === undefined) return change;
     return hasVanished(change, before)
-      ? { ...change, because: 'production has lost them too, although their number normally grows' }
+      ? { ...change, because: BECAUSE.lostInProduction }
       : { ...change, isLoss: false, because };
   });
 }
@@ -31,10 +30,10 @@ function settleDefinition(change: Change, { production, now }: Compared): Change
   const hash = production.definitions[change.name] ?? production.otherDefinitions?.[change.name];
   if (change.now === null)
     return hash === undefined
-      ? { ...change, isLoss: false, because: 'production has dropped it' }
-      : { ...change, isLoss: true, because: 'production still has it' };
+      ? { ...change, isLoss: false, because: BECAUSE.dropped }
+      : { ...change, isLoss: true, because: BECAUSE.stillInProduction };
   const isSame = hash === now.definitions?.[change.name];
-  return isSame ? { ...change, isLoss: false, because: 'production has changed it' } : undefined;
+  return isSame ? { ...change, isLoss: false, because: BECAUSE.changed } : undefined;
 }
 
 /** Whether production has counted most of the tables or directories of the backup. A `*.counts` file may name only a few. */
@@ -70,28 +69,26 @@ function explainByProduction(change: Change, production: Production, { now, befo
   const then = before.findLast(({ takenAt }) => takenAt <= change.since)?.amounts ?? {};
   const deleted = (): Numbers => decreases(then.folders, now.amounts.folders);
   if (kind === 'tables' || kind === 'folders') {
-    if (isDropped(production, kind, name, now)) return 'production has deleted it';
-    return isCounted(production, kind, name) ? AS_MANY : undefined;
+    if (isDropped(production, kind, name, now)) return BECAUSE.deleted;
+    return isCounted(production, kind, name) ? BECAUSE.asMany : undefined;
   }
-  if (kind === 'objects') return isCounted(production, kind, name) ? AS_MANY : undefined;
+  if (kind === 'objects') return isCounted(production, kind, name) ? BECAUSE.asMany : undefined;
   if (!isCovered(production, now)) return undefined;
   if (kind === 'definitions') {
-    if (change.now !== null) return isPrivilege(name) ? undefined : 'a backup does not rewrite it';
+    if (change.now !== null) return isPrivilege(name) ? undefined : BECAUSE.notRewritten;
     const table = Object.keys(then.tables ?? {}).find(
       (one) => name.includes(`${one}_`) && isDropped(production, 'tables', one, now),
     );
-    return table && `production has dropped ${table}`;
+    return table && BECAUSE.droppedTable(table);
   }
   if (kind === 'owners' || kind === 'modes') {
     const had = change.before ?? 0;
     const isMostlyKept = (change.now ?? 0) * 2 >= had - total(deleted());
-    return isMostlyKept ? 'production has deleted or replaced files' : undefined;
+    return isMostlyKept ? BECAUSE.filesReplaced : undefined;
   }
-  if (kind === 'flaws' && isSentence(name)) return undefined;
-  if (production.amounts.bytes) return "the sizes are compared with production's";
-  return kind === 'bytes' && (name === DUMP || name in deleted())
-    ? "the counts are compared with production's"
-    : undefined;
+  if (kind === 'flaws' && isOfOneObject(name)) return undefined;
+  if (production.amounts.bytes) return BECAUSE.sizesCompared;
+  return kind === 'bytes' && (name === DUMP || name in deleted()) ? BECAUSE.countsCompared : undefined;
 }
 
 /** Whether two thirds are gone of a table or directory that normally grows. It may be an accident, and the older backups will expire. */

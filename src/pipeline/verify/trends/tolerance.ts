@@ -1,6 +1,7 @@
 // Decides whether production's own writes, between its count and the backup, explain why the backup has fewer rows or files.
 import type { AmountKind, Contents } from '../../../model/contents.ts';
 import { KNOWN_AFTER, stepsOf } from './series.ts';
+import { BECAUSE } from './wording/because.ts';
 
 export interface TableFacts {
   readonly isEstimate?: boolean;
@@ -47,18 +48,16 @@ export function explainShortfall(
   before: readonly Contents[],
 ): string | undefined {
   const { kind, name, had, has, isEstimate } = shortfall;
-  if (isEstimate && has * 2 >= had) return "production's number is an estimate";
+  if (isEstimate && has * 2 >= had) return BECAUSE.estimated;
   if (isExact || (has === 0 && isAlwaysMissing(shortfall, before))) return undefined;
   const history = before
     .filter(({ losses }) => !losses?.some((loss) => loss.kind === kind && loss.name === name))
     .filter(({ belowProduction }) => !belowProduction?.includes(name));
   const counts = history.flatMap(({ amounts }) => countIn(amounts, shortfall) ?? []);
   const past = { counts, deletions: deletionsOf(shortfall, before) };
-  if (had - has <= drainable(shortfall, past, history)) return 'it drains like a queue or a cache';
+  if (had - has <= drainable(shortfall, past, history)) return BECAUSE.drains;
   // An excluded table is empty, and a fresh installation has a row or two: however small the table is, ordinary writes leave half of it.
-  return has * 2 >= had && had - has <= writable(shortfall, past, gap)
-    ? 'production changed between the count and the backup'
-    : undefined;
+  return has * 2 >= had && had - has <= writable(shortfall, past, gap) ? BECAUSE.writtenBetween : undefined;
 }
 
 /** A queue does not drain just before every backup of a week: such a table is excluded. */

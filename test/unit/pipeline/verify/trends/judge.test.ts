@@ -40,7 +40,7 @@ test('a loss names the table, both numbers, both dates, and the command that acc
 });
 
 test('without an earlier backup there is nothing to compare with', () => {
-  expect(judge(night(11, { orders: 1 }), { before: [] })).toEqual({
+  expect(judge(night(11, { orders: 1 }), { before: [] })).toMatchObject({
     unproven:
       'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
     isOpen: true,

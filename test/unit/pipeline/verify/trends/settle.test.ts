@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Compared } from '../../../../../src/pipeline/verify/trends/compared.ts';
 import { findDeletedTogether } from '../../../../../src/pipeline/verify/trends/deleted-together.ts';
-import { describeChanges } from '../../../../../src/pipeline/verify/trends/describe.ts';
+import { describeChanges } from '../../../../../src/pipeline/verify/trends/change-facts.ts';
 import { kindsIn, listChanges, withFindings } from '../../../../../src/pipeline/verify/trends/judge.ts';
 import type { Contents } from '../../../../../src/model/contents.ts';
 
@@ -113,9 +113,9 @@ describe('a volume', () => {
       night(11, blocks('2J')),
       blocks('2J'),
     );
-    expect(describeChanges(compared, listChanges(compared), String)).toEqual([
+    expect(describeChanges(compared, listChanges(compared), String)).toMatchObject([
       {
-        text: '3 folders with a generated name (data) changed since 2026-03-10: 1 new, 2 gone',
+        finding: { text: '3 folders with a generated name (data) changed since 2026-03-10: 1 new, 2 gone' },
         isLoss: false,
       },
     ]);

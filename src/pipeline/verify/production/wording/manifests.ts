@@ -1,0 +1,46 @@
+// The words of the check of production's manifest itself, and what `validate` says about the manifest.
+import { defineFindings } from '../../../../model/finding.ts';
+import { describeAdvice, type ManifestAdvice } from '../../../../model/production.ts';
+import { formatDate } from '../../../../sources/age.ts';
+import { count } from '../../../../support/count.ts';
+import type { Manifest } from '../manifest/format.ts';
+
+export const found = defineFindings({
+  'project-not-in-manifest': ({ project }: { project: string }) => ({
+    text: `the manifest has no project ${project}`,
+    advice: "Write the manifest while the containers exist, and use production's project name in the drill",
+  }),
+  'manifest-of-other-projects': () => 'the manifest has none of them',
+});
+
+export const MANIFEST_CHECK = {
+  name: "the backup has a current manifest of the drill's projects",
+  doesNotProve: 'that production was intact when the manifest was written',
+} as const;
+
+export function describeWritten(manifests: readonly Manifest[]): string {
+  const written = manifests.map(
+    ({ node, startedAt }) => `on ${node} at ${startedAt.slice(0, 16).replace('T', ' ')} UTC`,
+  );
+  return `written ${written.join(', and ')}`;
+}
+
+export const PROVEN_BY_MANIFEST =
+  "no expectation needs the data, but all of it matches production's manifest";
+
+export const describeNoManifest = (advice: ManifestAdvice): string =>
+  `the backup has none; it is optional. ${describeAdvice(advice)}`;
+
+type ToCompare = Readonly<Record<'files' | 'mounts' | 'tables' | 'databases', number>>;
+
+/** @param own undefined if the manifest has no project of the drill */
+export function describeManifest(
+  path: string,
+  { node, endedAt }: Manifest,
+  own: ToCompare | undefined,
+): string {
+  const contents = own
+    ? `the restore will be compared with ${count(own.files, 'file')} in ${count(own.mounts, 'mount')} and ${count(own.tables, 'table')} in ${count(own.databases, 'database')}`
+    : 'it has no project of this drill, so nothing in it will be compared';
+  return `${path} (${node}, ${formatDate(new Date(endedAt))}): ${contents}`;
+}

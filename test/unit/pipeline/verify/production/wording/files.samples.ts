@@ -1,0 +1,27 @@
+import type { found } from '../../../../../../src/pipeline/verify/production/wording/files.ts';
+import type { Samples } from '../../../../../support/findings.ts';
+
+const subject = 'uploads';
+const one = { subject, path: 'uploads/avatars/…', files: 1 };
+const many = { subject, path: 'uploads/avatars', files: 420, bytes: 8_400_000 };
+const mount = { subject, files: 420, bytes: 8_400_000, isBindMount: false };
+
+export const samples: Samples<typeof found> = {
+  'production-directory-missing': [many, { subject, path: 'uploads/exports', files: 0 }],
+  'production-mount-not-restored': [mount, { ...mount, subject: './media', isBindMount: true }],
+  'production-mount-not-defined': [mount],
+  'production-secret-file-missing': [{ subject, path: 'uploads/signing.key' }],
+  'production-files-missing': [many, one],
+  'production-files-emptied': [many],
+  'files-older-than-production': [many],
+  'files-smaller-than-production': [many],
+  'file-size-differs-from-production': [one],
+  'file-hash-differs-from-production': [one],
+  'files-changed-after-manifest': [
+    { subject, files: 3 },
+    { subject, files: 1 },
+  ],
+  'production-mount-not-fully-listed': [{ subject, reason: 'permission denied' }],
+  'production-mount-not-listed': [{ reason: 'permission denied' }],
+  'production-mount-empty': [],
+};
