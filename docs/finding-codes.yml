@@ -1,6 +1,122 @@
 # The codes of findings, each with examples of its parameters and its text. See "Finding codes" in reports.md.
 # `npm run docs` generates this file.
 
+acknowledged-write-missing:
+  - params:
+      id: order-17
+    text: "order-17: was acknowledged and is missing"
+archive-possibly-nested:
+  - subject: uploads
+    params:
+      archive: uploads-*.tar.gz
+      directory: uploads
+      isBindMount: false
+    text: the restored files of uploads may be one directory too deep. Everything in the archive uploads-*.tar.gz is inside one directory, so the files were restored to <volume>/uploads/
+    advice: "In production, run `ls` at the top of this volume, and then edit the restore target in the drill file: (a) If `ls` shows only the directory `uploads/`, the restore is correct. Silence this message with a trailing slash: `{ files: uploads-*.tar.gz/ }`. (b) If `ls` shows the data itself, the restore is too deep. Fix it with `{ files: uploads-*.tar.gz/uploads }`"
+  - subject: /srv/photos
+    params:
+      archive: photos-*.tar.gz
+      directory: photos
+      isBindMount: true
+    text: the restored files of /srv/photos may be one directory too deep. Everything in the archive photos-*.tar.gz is inside one directory, so the files were restored to <bind mount>/photos/
+    advice: "In production, run `ls` at the top of this bind mount, and then edit the restore target in the drill file: (a) If `ls` shows only the directory `photos/`, the restore is correct. Silence this message with a trailing slash: `{ files: photos-*.tar.gz/ }`. (b) If `ls` shows the data itself, the restore is too deep. Fix it with `{ files: photos-*.tar.gz/photos }`"
+attempt-failed-differently:
+  - params:
+      expected: /wrong password/
+      error: repository does not exist
+    text: "expected it to fail with /wrong password/, got: repository does not exist"
+autolock-off:
+  - text: expected autolock on, got off
+backup-data-unused:
+  - params:
+      unused:
+        - pattern: /shop-*.sql.zst
+          newerThan: /shop-2026-12-01.sql.gz
+      more: 0
+      fix: change the pattern of db so that it matches the newer name
+    text: no restore target covers a newer backup than /shop-2026-12-01.sql.gz (/shop-*.sql.zst)
+    advice: "In the drill file, change the pattern of db so that it matches the newer name. If this data is not needed, add `unused: { /shop-*.sql.zst: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /shop-*.tar.zst
+          newerThan: /shop-2026-12-01.tar.gz
+      more: 0
+      fix: change the pattern in `from` so that it matches the newer name
+    text: no restore target covers a newer backup than /shop-2026-12-01.tar.gz (/shop-*.tar.zst)
+    advice: "In the drill file, change the pattern in `from` so that it matches the newer name. If this data is not needed, add `unused: { /shop-*.tar.zst: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /globals-*.sql
+          isRoles: true
+      more: 0
+      fix: "add `roles: /globals-*.sql` to the restore target db if the roles belong to that database server"
+    text: no restore target covers a file with roles (/globals-*.sql)
+    advice: "In the drill file, add `roles: /globals-*.sql` to the restore target db if the roles belong to that database server. If this data is not needed, add `unused: { /globals-*.sql: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /wiki-*.sql
+          isDump: true
+          database: wiki
+      more: 0
+      fix: "change the `postgres` entry under `restore.db` to `postgres: { shop: shop-*.sql, wiki: /wiki-*.sql }`, which has one dump for each database"
+    text: no restore target covers the dump of the database wiki (/wiki-*.sql)
+    advice: "In the drill file, change the `postgres` entry under `restore.db` to `postgres: { shop: shop-*.sql, wiki: /wiki-*.sql }`, which has one dump for each database. If this data is not needed, add `unused: { /wiki-*.sql: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /wiki-*.sql
+          isDump: true
+      more: 0
+      fix: "change the `postgres` entry under `restore.db` to `postgres: { <database>: all-*.sql, <its database>: /wiki-*.sql }`, which has one dump for each database"
+    text: no restore target covers another dump (/wiki-*.sql)
+    advice: "In the drill file, change the `postgres` entry under `restore.db` to `postgres: { <database>: all-*.sql, <its database>: /wiki-*.sql }`, which has one dump for each database. If this data is not needed, add `unused: { /wiki-*.sql: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /volumes/shop_mail
+          emptyVolume: mail
+      more: 0
+      fix: "write `mail: { files: /volumes/shop_mail }`"
+    text: no restore target covers files of mail, which the drill leaves empty (/volumes/shop_mail)
+    advice: "In the drill file, write `mail: { files: /volumes/shop_mail }`. If this data is not needed, add `unused: { /volumes/shop_mail: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /gitea/git
+          nextTo: gitea
+      more: 0
+      fix: "restore their common parent directory: `files: /gitea`"
+    text: no restore target covers a directory next to gitea (/gitea/git)
+    advice: "In the drill file, restore their common parent directory: `files: /gitea`. If this data is not needed, add `unused: { /gitea/git: <why> }` at the top level of the drill file"
+  - params:
+      unused:
+        - pattern: /volumes/shop_old
+          unknownVolume: shop_old
+      more: 2
+      fix: add its compose file to `stack`
+    text: no restore target covers a volume shop_old, which no compose file defines (/volumes/shop_old) and 2 more
+    advice: "In the drill file, add its compose file to `stack`. If this data is not needed, add `unused: { /volumes/shop_old: <why> }` at the top level of the drill file"
+backup-has-no-files:
+  - subject: uploads
+    text: "uploads: the backup has no files for this restore target"
+backup-too-old:
+  - subject: db
+    params:
+      path: /dumps/shop.sql.gz
+      ageSeconds: 259200
+      rpoSeconds: 93600
+      isDatedByNewestFile: false
+    text: "db: /dumps/shop.sql.gz is 3 d old, but the RPO is 26 h"
+  - subject: uploads
+    params:
+      path: /srv/uploads
+      ageSeconds: 259200
+      rpoSeconds: 93600
+      isDatedByNewestFile: true
+    text: "uploads: /srv/uploads is 3 d old (judging by its newest file), but the RPO is 26 h"
+baseline-lacks-mounted-files:
+  - params:
+      files:
+        - file: /run/secrets/key in web
+          reason: no task runs
+    text: "the baseline has no file's bytes: /run/secrets/key in web (no task runs)"
 check-could-not-ask:
   - params:
       error: "the drill could not make this check: permission denied"
@@ -9,6 +125,10 @@ check-could-not-read:
   - params:
       error: "db: invalid page in block 0 of relation base/16384/16385"
     text: "db: invalid page in block 0 of relation base/16384/16385"
+check-could-not-run:
+  - params:
+      error: "db: permission denied for table attachment"
+    text: "the check could not run: db: permission denied for table attachment"
 check-crashed:
   - params:
       error: rows is not iterable
@@ -19,9 +139,1844 @@ check-crashed:
       isTimeout: true
     text: "the check itself failed: waited 60 s for the engine of m1"
     advice: If the machine is slow or busy, set SWARM_DRILL_TIMEOUT_SCALE=5, which multiplies all of swarm-drill's own timeouts.
+counts-file-unusable:
+  - params:
+      error: "dumps/shop.sql.counts, line 3: expected a number without spaces in it"
+    text: "not compared with production: dumps/shop.sql.counts, line 3: expected a number without spaces in it"
+counts-file-without-tables:
+  - params:
+      path: dumps/shop.sql.counts
+    text: "not compared with production: dumps/shop.sql.counts lists no tables: the backup job failed to write the row counts to it"
+data-in-anonymous-volume:
+  - subject: shop_db.1
+    params:
+      path: /var/lib/mysql
+      entries: 212
+    text: "shop_db.1: /var/lib/mysql is an anonymous volume, with 212 files and directories: it is removed with the task"
+  - subject: shop_cache.1
+    params:
+      path: /data
+      entries: 1
+    text: "shop_cache.1: /data is an anonymous volume, with 1 file or directory: it is removed with the task"
+data-not-restored:
+  - subject: uploads
+    params:
+      reason: the drill has no restore target for uploads (used by service web)
+    text: "uploads was not restored: the drill has no restore target for uploads (used by service web)"
+data-outside-volumes:
+  - subject: shop_web.1
+    params:
+      paths:
+        - /srv/a.pdf
+      more: 0
+    text: "shop_web.1: /srv/a.pdf: written outside of every volume, and gone when the task is replaced"
+  - subject: shop_web.1
+    params:
+      paths:
+        - /srv/a.pdf
+        - /srv/b.pdf
+        - /srv/c.pdf
+      more: 9
+    text: "shop_web.1: /srv/a.pdf, /srv/b.pdf, /srv/c.pdf and 9 more: written outside of every volume, and gone when the task is replaced"
+data-store-empty:
+  - subject: cache
+    params:
+      server: Redis
+      unit: keys
+    text: "cache: Redis has no keys"
+data-store-not-counted:
+  - subject: search
+    params:
+      error: connection refused
+    text: 'the data that was restored to "search" could not be counted: connection refused'
+database-created-after-restore:
+  - subject: db
+    params:
+      database: cache
+    text: "db: the application set up the database cache after the restore, so none of its data is from the backup"
+    advice: "If the dump was made from cache, add `database: cache` to the restore target db, so that the dump is loaded into that database. Otherwise, make the backup job dump cache. If cache needs no backup, accept this as expected"
+database-has-flaw:
+  - subject: db
+    params:
+      flaw: sequence orders_id_seq is behind orders.id
+    text: sequence orders_id_seq is behind orders.id (db)
+database-logins-not-tested:
+  - params:
+      error: "the drill cannot sign in: permission denied. This error says nothing about the backup."
+    text: "the drill cannot sign in: permission denied. This error says nothing about the backup."
+database-not-counted-after-restore:
+  - subject: db
+    params:
+      reason: only a part of its files was restored
+    text: "db is not fully compared with production: not counted after the restore: only a part of its files was restored"
+database-not-counted-in-production:
+  - subject: db
+    params:
+      reason: the container is not running
+    text: "db is not fully compared with production: not counted in production: the container is not running"
+database-without-rows:
+  - subject: db
+    text: "db: the database has no rows"
+definition-changed:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      definition: view open_orders
+    text: view open_orders (db) has changed between 2026-12-20 and 2026-12-21
+definition-gone:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      definition: trigger audit of orders
+      because: production still has it
+    text: "trigger audit of orders (db) is gone: it was there on 2026-12-20, but not on 2026-12-21 (production still has it)"
+directory-gets-no-new-files:
+  - subject: data
+    params:
+      directory: data/media
+      quietDays: 60
+      lastDay: 2026-10-21
+      activeDays: 26
+      periodDays: 28
+    text: the directory data/media has had no new files for 60 days. Until 2026-10-21, it got new files on 26 of 28 days. The backup job might be copying a directory that is no longer used
+drill-has-no-expectation:
+  - params:
+      proposal:
+        line: '- { sql: "select count(*) from TODO-table", in: db, at-least: 1 }'
+        service: db
+    text: the drill has no expectation that tests the restored application
+    advice: 'Add this line under `expect:` in the drill file, and replace TODO-table with a table that always has rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }'
+  - params:
+      proposal:
+        line: '- { count: "*", in: cache, at-least: 1 }'
+        service: cache
+    text: the drill has no expectation that tests the restored application
+    advice: 'Add this line under `expect:` in the drill file, to query the running service "cache" for the number of its records: - { count: "*", in: cache, at-least: 1 }'
+  - params: {}
+    text: the drill has no expectation that tests the restored application
+    advice: Add an expectation under `expect:` in the drill file
+dump-became-smaller:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      before: 52000000
+      now: 4100
+    text: "the dump (db): 4,100 bytes on 2026-12-21, down from 52,000,000 on 2026-12-20"
+dump-has-no-rows:
+  - subject: db
+    params:
+      tables: 14
+    text: "db: the dump has 14 tables, but no rows"
+dump-load-warning:
+  - params:
+      warning: 'ERROR: unrecognized configuration parameter "transaction_timeout"'
+    text: 'ERROR: unrecognized configuration parameter "transaction_timeout"'
+dump-loaded-into-substitute:
+  - params:
+      image: postgres:15-alpine
+      software: PostgreSQL 17
+    text: loading the dump was tested only with a locally built substitute (PostgreSQL 17), because the image postgres:15-alpine could not be pulled
+dump-loaded-into-unused-database:
+  - subject: db
+    params:
+      database: shop
+      loadedInto: postgres
+    text: "db: the dump was loaded into the database postgres, but during the drill the application created similar tables in the database shop, so it seems to use shop instead"
+    advice: "If the dump was made from shop, add `database: shop` to the restore target db, so that the dump is loaded into that database. Otherwise, make the backup job dump shop. If shop needs no backup, accept this as expected"
+dump-newer-than-image:
+  - params:
+      image: postgres:15-alpine
+      software: PostgreSQL 17
+      dumpVersion: "17.6"
+    text: "the dump is from version 17.6, so postgres:15-alpine may be unable to load it: the lab used a locally built substitute (PostgreSQL 17), because the image postgres:15-alpine could not be pulled"
+dump-not-counted:
+  - params:
+      error: "the drill cannot count the rows: permission denied. This error says nothing about the backup."
+    text: "the drill cannot count the rows: permission denied. This error says nothing about the backup."
+earlier-backup-unusable:
+  - subject: uploads
+    params:
+      error: repository is locked
+    text: "uploads could not be compared with an older backup, because the drill could not use the older one: repository is locked"
+empty-volume-unconfirmed:
+  - subject: cache
+    params:
+      isTypeScript: false
+    text: nothing was restored to cache, because `swarm-drill init` found no data for it in the backup. You have not yet confirmed that it should be empty
+    advice: "If production has data there, fix the backup job or the restore target. If it is empty in production too, set `cache: { empty: <why> }` under `restore` in the drill file, and replace <why> with the reason."
+engine-version-wrong:
+  - subject: m1
+    params:
+      expected: "28"
+      version: 27.5.1
+    text: "m1: expected engine 28, got 27.5.1"
 equal-but-must-differ:
   - params:
       compared: 12
     text: 12 compared, all equal, and they have to differ
+expectation-may-need-compose:
+  - params:
+      isServiceDown: false
+      result: status 500
+      swarmDifference: "service web: Swarm ignores tmpfs"
+    text: status 500
+    cause: "service web: Swarm ignores tmpfs"
+    advice: If production starts these services with `docker compose`, write `compose:` instead of `stack:` in the drill.
+expectation-may-need-image:
+  - subject: db
+    params:
+      isServiceDown: true
+      result: "FATAL: database files are incompatible"
+      image: postgres:15-alpine
+    text: 'service "db" is not ready: FATAL: database files are incompatible'
+    cause: the service ran a substitute image, because postgres:15-alpine could not be pulled
+    advice: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains with that image, look for missing or damaged data in the backup
+expectation-may-need-other-part:
+  - params:
+      isServiceDown: false
+      result: status 404
+      targets:
+        - uploads
+    text: status 404; this run restored only a part of uploads, and the expectation may need a file outside that part. To restore that file in every run, list it under `always` in its restore target
+expectation-may-need-restore-target:
+  - params:
+      isServiceDown: false
+      result: status 404
+      missing: there is no restore target for uploads (used by service web)
+    text: status 404; there is no restore target for uploads (used by service web)
+expectation-not-answered:
+  - params:
+      claim: the result of `select count(*) from orders` in the service `db` should be at least 1
+      error: relation "orders" does not exist
+    text: 'failed expectation: the result of `select count(*) from orders` in the service `db` should be at least 1; relation "orders" does not exist'
+expectation-not-asked:
+  - params:
+      isServiceDown: false
+      result: "the drill cannot count the files: permission denied"
+      hint: This error says nothing about the backup. Run the drill again.
+    text: "the drill cannot count the files: permission denied; This error says nothing about the backup. Run the drill again."
+expectation-not-met:
+  - params:
+      claim: the result of `select count(*) from orders` in the service `db` should be at least 1
+      result: "0"
+    text: "failed expectation: the result of `select count(*) from orders` in the service `db` should be at least 1; got 0"
+expectation-service-not-ready:
+  - subject: web
+    params:
+      error: "KeyError: SHOP_KEY"
+    text: 'service "web" is not ready: KeyError: SHOP_KEY'
+  - params:
+      error: the runbook has not started web
+    text: "a service is not ready: the runbook has not started web"
+expectations-check-only-files:
+  - params:
+      expectations:
+        - claim: the number of files that match uploads/** should be at least 1
+          passesWithoutData: false
+        - claim: the response to GET :8080/ should have status 200
+          passesWithoutData: true
+      proposal:
+        line: '- { http: ":8080/TODO-page", contains: TODO-text }'
+    text: nothing shows that the application can use the restored data, because expectation "the number of files that match uploads/** should be at least 1" checks only that files exist, and expectation "the response to GET :8080/ should have status 200" also passes without any data
+    advice: 'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }'
+expectations-pass-without-data:
+  - params:
+      expectations: 1
+      proposal:
+        line: '- { http: ":8080/TODO-page", contains: TODO-text }'
+    text: the only expectation of the drill also passes without any data, so nothing shows that the application can use the restored data
+    advice: 'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }'
+  - params:
+      expectations: 3
+      proposal:
+        line: '- { http: ":8080/TODO-page", contains: TODO-text }'
+    text: all 3 expectations also pass without any data, so nothing shows that the application can use the restored data
+    advice: 'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }'
+fewer-files-of-owner:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      owner: 33:33
+      before: 420
+      now: null
+    text: "files of user and group 33:33 (uploads): missing from the backup of 2026-12-21, but it had 420 files in the backup of 2026-12-20"
+fewer-files-than-production:
+  - subject: uploads
+    params:
+      folder: avatars
+      before: 420
+      now: 4
+    text: "folder avatars (uploads): 4 files, production had 420"
+  - subject: uploads
+    params:
+      folder: avatars
+      before: 420
+      now: null
+    text: "folder avatars (uploads): gone, production had 420 files"
+fewer-files-with-permissions:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      permissions: "640"
+      before: 420
+      now: 3
+    text: "files with permissions 640 (uploads): 3 files on 2026-12-21, down from 420 on 2026-12-20"
+fewer-objects-than-before:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      name: large objects
+      before: 310
+      now: 0
+    text: "large objects (db): 0 objects on 2026-12-21, down from 310 on 2026-12-20"
+fewer-objects-than-production:
+  - subject: db
+    params:
+      name: triggers
+      before: 4
+      now: 0
+    text: "triggers (db): 0 objects, production had 4"
+fewer-rows-than-production:
+  - subject: db
+    params:
+      table: order_items
+      before: 59850
+      now: 0
+    text: "table order_items (db): 0 rows, production had 59,850"
+  - subject: db
+    params:
+      table: jobs
+      before: 12
+      now: 1
+      because: it drains like a queue or a cache
+    text: "table jobs (db): 1 row, production had 12 (it drains like a queue or a cache)"
+file-access-no-service-started:
+  - text: no service that mounts the restored files has started
+file-access-nothing-to-test:
+  - text: the restored volumes are empty, or only root reads them
+file-access-services-are-root:
+  - text: the services start as root, so file permissions do not restrict them
+file-copies-unverifiable:
+  - params:
+      files:
+        - name: ../.env
+          ciSecret: SWARM_DRILL_FILE_ENV
+        - name: ../tls.key
+    text: ../.env is expected in the CI secret SWARM_DRILL_FILE_ENV, but the drill cannot verify that copy; ../tls.key is stored elsewhere according to `copies` in the drill file, but the drill cannot verify that copy
+file-copy-differs:
+  - subject: ../stack.yml
+    params:
+      hasSecrets: false
+      isInGit: true
+      variables: []
+      more: 0
+    text: ../stack.yml differs from its copy in git
+    advice: "Keep a current copy of ../stack.yml in git or in the backup. If you already keep a copy elsewhere, add `copies: { ../stack.yml: <where a copy is> }` to the drill file"
+  - subject: ../.env
+    params:
+      hasSecrets: true
+      backupPath: /srv/shop/.env
+      variables:
+        - TZ
+        - APP_KEY
+      more: 3
+    text: "../.env differs from its copy in the backup as /srv/shop/.env: TZ, APP_KEY and 3 more"
+    advice: "Keep a current copy of ../.env in the backup. If you already keep a copy elsewhere, add `copies: { ../.env: <where a copy is> }` to the drill file"
+  - subject: ../.env
+    params:
+      hasSecrets: true
+      variables:
+        - TZ
+      more: 0
+    text: "../.env differs from its copy at the location that the drill file lists under `copies`: TZ"
+    advice: "Keep a current copy of ../.env in the backup. If you already keep a copy elsewhere, add `copies: { ../.env: <where a copy is> }` to the drill file"
+file-copy-is-directory:
+  - subject: ../.env
+    params:
+      hasSecrets: true
+      backupPath: /srv/shop
+    text: "../.env has secrets that a restore needs, but no current copy of it was found: `copies` names a directory instead of a file (/srv/shop in the backup)"
+    advice: Under `copies` in the drill file, set `backup` to the full path of the backed-up copy of ../.env
+file-copy-lacks-secrets:
+  - subject: ../.env
+    params:
+      hasSecrets: true
+      variables:
+        - APP_KEY
+        - DB_PASSWORD
+    text: "../.env has secrets that a restore needs, but no current copy of it was found: git does not have the current value of APP_KEY, DB_PASSWORD"
+    advice: "Keep a current copy of ../.env in the backup. If you already keep a copy elsewhere, add `copies: { ../.env: <where a copy is> }` to the drill file"
+  - subject: ../tls.key
+    params:
+      hasSecrets: true
+      variables: []
+    text: "../tls.key has secrets that a restore needs, but no current copy of it was found: the version in git is different"
+    advice: "Keep a current copy of ../tls.key in the backup. If you already keep a copy elsewhere, add `copies: { ../tls.key: <where a copy is> }` to the drill file"
+file-copy-missing:
+  - subject: ../.env
+    params:
+      hasSecrets: true
+    text: ../.env has secrets that a restore needs, but no current copy of it was found in git or the backup
+    advice: "Keep a current copy of ../.env in the backup. If you already keep a copy elsewhere, add `copies: { ../.env: <where a copy is> }` to the drill file"
+  - subject: ../stack.yml
+    params:
+      hasSecrets: false
+    text: ../stack.yml is needed for a restore, but no current copy of it was found in git or the backup
+    advice: "Keep a current copy of ../stack.yml in git or in the backup. If you already keep a copy elsewhere, add `copies: { ../stack.yml: <where a copy is> }` to the drill file"
+file-copy-too-large:
+  - subject: ../.env
+    params:
+      hasSecrets: true
+      backupPath: /shop.tar
+      limitBytes: 16777216
+    text: "../.env has secrets that a restore needs, but no current copy of it was found: `copies` names a file that is larger than the limit of 16 MiB (/shop.tar in the backup)"
+    advice: Under `copies` in the drill file, set `backup` to the full path of the backed-up copy of ../.env
+file-copy-unreadable:
+  - subject: ../.env
+    params:
+      hasSecrets: true
+      error: permission denied
+    text: "../.env has secrets that a restore needs, but no current copy of it was found: permission denied"
+    advice: "Keep a current copy of ../.env in the backup. If you already keep a copy elsewhere, add `copies: { ../.env: <where a copy is> }` to the drill file"
+file-format-lost:
+  - subject: uploads
+    params:
+      lostFiles: 40
+      sampledFiles: 250
+    text: "40 of 250 sampled files of uploads no longer have the format that an earlier drill recognised: encrypted or overwritten"
+  - subject: uploads
+    params:
+      lostFiles: 1
+      sampledFiles: 250
+    text: "1 of 250 sampled files of uploads no longer has the format that an earlier drill recognised: encrypted or overwritten"
+file-format-unrecognised:
+  - subject: uploads
+    params:
+      kind: picture
+      unrecognisedFiles: 900
+      files: 950
+      isSample: true
+    text: 900 of 950 sampled pictures in "uploads" have no recognisable format. The drill cannot tell whether that is damage, or encryption by the application
+    advice: If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.
+  - subject: uploads
+    params:
+      kind: document
+      unrecognisedFiles: 1
+      files: 1
+      isSample: false
+    text: the only document in "uploads" has no recognisable format. The drill cannot tell whether that is damage, or encryption by the application
+    advice: If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.
+file-hash-differs-from-production:
+  - subject: uploads
+    params:
+      path: uploads/avatars/…
+      files: 1
+    text: "uploads/avatars/… is damaged: the hash differs from production's, and the modification time is the same"
+file-size-differs-from-production:
+  - subject: uploads
+    params:
+      path: uploads/avatars/…
+      files: 1
+    text: "uploads/avatars/… is damaged: the size differs from production's, and the modification time is the same"
+file-times-not-kept:
+  - text: this check needs the original modification times of the files, which the restore did not keep
+files-became-smaller:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      before: 0
+      now: 17
+    text: "files that became smaller (uploads): 17 on 2026-12-21, up from 0 on 2026-12-20"
+files-changed-after-manifest:
+  - subject: uploads
+    params:
+      files: 3
+    text: "uploads: 3 files were created or deleted between the manifest and the backup; that is not counted as a loss"
+  - subject: uploads
+    params:
+      files: 1
+    text: "uploads: 1 file was created or deleted between the manifest and the backup; that is not counted as a loss"
+files-damaged:
+  - subject: uploads
+    params:
+      damaged: 3
+      read: 30
+      filledWithNulls: 0
+      isSample: false
+      directories:
+        - "2026"
+      hasMoreDirectories: false
+      kind: picture
+    text: 3 of 30 pictures in "uploads" are truncated or damaged (in the subdirectory "2026")
+  - subject: uploads
+    params:
+      damaged: 20
+      read: 1000
+      filledWithNulls: 4
+      isSample: true
+      directories:
+        - "2026"
+        - "2025"
+        - "2024"
+      hasMoreDirectories: true
+      kind: document
+      earlier:
+        damaged: 4
+        read: 2000
+    text: 20 of 1000 documents in "uploads" that were read are truncated or damaged, 4 of them filled with null bytes (in the subdirectories "2026", "2025", "2024" and more); 4 of 2000 were in earlier drills
+  - subject: uploads
+    params:
+      damaged: 50
+      read: 50
+      filledWithNulls: 50
+      isSample: false
+      directories: []
+      hasMoreDirectories: false
+      kind: file
+    text: 50 of 50 files in "uploads" are filled with null bytes
+  - subject: uploads
+    params:
+      damaged: 1
+      read: 1
+      filledWithNulls: 0
+      isSample: true
+      directories: []
+      hasMoreDirectories: false
+      kind: file
+    text: the only file in "uploads" that was read is damaged
+files-may-be-chunks:
+  - subject: data
+    params:
+      files: 12
+    text: data has 12 files that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong
+files-older-than-production:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: "420 files (8.4 MB) in uploads/avatars are missing or outdated: the backup has an older state than production had"
+files-replaced-by-random-bytes:
+  - subject: uploads
+    params:
+      replacedFiles: 380
+      earlierFiles: 400
+    text: about 380 of 400 files of uploads whose format an earlier drill recognised were replaced by random bytes, as after encryption
+files-smaller-than-production:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: 420 files (8.4 MB) in uploads/avatars are smaller than in production
+folder-gone:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      folder: avatars
+      before: 420
+      now: null
+    text: "folder avatars (uploads): missing from the backup of 2026-12-21, but it had 420 files in the backup of 2026-12-20"
+folder-grew:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      folder: avatars
+      before: 420
+      now: 431
+    text: "folder avatars (uploads): 431 files on 2026-12-21, up from 420 on 2026-12-20"
+folder-lost-bytes:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      folder: avatars
+      before: 8400000
+      now: 12000
+    text: "folder avatars (uploads): 12,000 bytes on 2026-12-21, down from 8,400,000 on 2026-12-20"
+folder-lost-files:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      folder: avatars
+      before: 420
+      now: 4
+    text: "folder avatars (uploads): 4 files on 2026-12-21, down from 420 on 2026-12-20"
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      isTopLevel: true
+      before: 42
+      now: 1
+    text: "uploads (not counting its subdirectories): 1 file on 2026-12-21, down from 42 on 2026-12-20"
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      before: 81000
+      now: 950
+    text: "all folders (uploads): 950 files on 2026-12-21, down from 81,000 on 2026-12-20"
+front-page-failing:
+  - subject: web
+    params:
+      port: 80
+      error: "ERROR: unknown column"
+      status: 500
+      workedBefore: false
+      worksOnEmptyVolumes: true
+    text: "the application fails with the restored data, although it works with empty volumes: web:80 returns status 500 for the page / (the service logged: ERROR: unknown column)"
+  - subject: web
+    params:
+      port: 80
+      status: 500
+      workedBefore: false
+      hasQueriedDatabase: true
+    text: web:80 returns status 500 for the page /, after it queried its database
+  - subject: web
+    params:
+      port: 80
+      status: 502
+      workedBefore: false
+      failsAlikeOnEmptyVolumes: false
+    text: web:80 returns status 502 for the page /; on empty volumes it fails in another way
+front-page-not-answering:
+  - subject: web
+    params:
+      port: 80
+      workedBefore: true
+    text: "web:80 answered in an earlier drill: web:80 does not answer"
+full-recovery-may-miss-rto:
+  - params:
+      estimateSeconds: 3900
+      isLowerBound: false
+      rtoSeconds: 3600
+    text: "a full recovery would take about 1 h 5 min, but the RTO is 1 h: the estimate is not exact enough to decide"
+full-recovery-time-unknown:
+  - params:
+      estimateSeconds: 1200
+      isLowerBound: true
+      rtoSeconds: 3600
+    text: "a full recovery would take at least 20 min, and the RTO is 1 h: only a full restore of the tar archive shows how much longer"
+full-recovery-would-miss-rto:
+  - params:
+      estimateSeconds: 9000
+      isLowerBound: false
+      rtoSeconds: 3600
+    text: a full recovery would take about 2 h 30 min, but the RTO is 1 h
+generated-folders-changed:
+  - subject: data
+    params:
+      folders: 3
+      added: 1
+      gone: 2
+      earlierDate: 2026-12-20
+    text: "3 folders with a generated name (data) changed since 2026-12-20: 1 new, 2 gone"
+git-repositories-damaged:
+  - subject: data
+    params:
+      damaged: 1
+      read: 7
+      filledWithNulls: 0
+      isSample: false
+      directories:
+        - git
+      hasMoreDirectories: false
+    text: 1 of 7 git repositories in "data" is damaged, according to git fsck (in the subdirectory "git")
+identity-changed:
+  - subject: cluster
+    params:
+      difference: was "k3v9x1c7qz0m", is "p8d2h5n4wy6t"
+    text: 'identity: cluster: was "k3v9x1c7qz0m", is "p8d2h5n4wy6t"'
+identity-missing:
+  - subject: node w1
+    text: "identity: node w1 is missing"
+identity-unexpected:
+  - subject: node w2
+    text: "identity: node w2 was not there before"
+integrity-amcheck-unavailable:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (amcheck is not available; it needs Postgres 14 with the contrib modules, a superuser, and a server that is not a standby)
+integrity-check-incomplete:
+  - subject: db
+    params:
+      checker: amcheck
+      checkedTables: 11
+      tables: 12
+      budgetSeconds: 600
+      unchecked:
+        - orders (the time budget ran out)
+    text: "db: amcheck checked 11 of 12 tables within a budget of 10 min; not fully checked: orders (the time budget ran out)"
+integrity-checker-failed:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the checker returned no result)
+  - params:
+      tables:
+        - orders
+      more: 0
+      sqlState: "53200"
+    text: orders (the checker failed with SQLSTATE 53200)
+integrity-checker-interrupted:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the server has interrupted the checker)
+integrity-database-inaccessible:
+  - params:
+      tables:
+        - archive.*
+      more: 0
+    text: archive.* (the database cannot be opened)
+integrity-engine-unsupported:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the storage engine has no checker)
+integrity-index-out-of-order:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (a text index is out of order, perhaps because this image has another collation version)
+integrity-no-tables:
+  - text: the database has no tables
+  - params:
+      account: shop
+    text: the database has no tables that account shop can see
+integrity-out-of-time:
+  - params:
+      tables:
+        - orders
+        - pages
+        - letters
+      more: 4
+    text: orders, pages, letters and 4 more (the time budget ran out)
+  - params:
+      tables: []
+      more: 0
+    text: system catalogs (the time budget ran out)
+integrity-plugin-missing:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (this image lacks a plugin or collation)
+integrity-privilege-missing:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the account lacks a privilege)
+integrity-session-ended:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the session of the checker ended early)
+integrity-table-dropped:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the application has dropped or renamed the table)
+integrity-table-locked:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the application has locked the table)
+integrity-table-needs-upgrade:
+  - params:
+      tables:
+        - orders
+      more: 0
+    text: orders (the table needs an upgrade to this server version)
+inventory-object-changed:
+  - subject: web
+    params:
+      kind: services
+      field: .Mode.Replicated.Replicas
+      difference: was 3, is 1
+    text: "services: web.Mode.Replicated.Replicas: was 3, is 1"
+inventory-object-missing:
+  - subject: db_password
+    params:
+      kind: secrets
+    text: "secrets: db_password is missing"
+inventory-object-unexpected:
+  - subject: restore_net
+    params:
+      kind: networks
+    text: "networks: restore_net was not there before"
+kernel-lacks-ipvs:
+  - text: "the kernel has no IPVS (ip_vs): virtual IPs and the routing mesh carry no traffic here"
+leader-count-wrong:
+  - params:
+      leaders: 0
+    text: expected one leader, got 0
+manager-count-wrong:
+  - params:
+      expected: 3
+      reachable:
+        - m1
+        - m2
+    text: expected 3 reachable managers, got 2 (m1, m2)
+manager-key-not-encrypted:
+  - subject: m2
+    text: "m2: its key is not encrypted"
+manager-not-active:
+  - subject: m1
+    params:
+      state: locked
+    text: "m1: expected its swarm to be active, it is locked"
+manager-not-locked:
+  - subject: m2
+    params:
+      state: active
+    text: "m2: expected it to be locked after a restart, it is active"
+manifest-of-other-projects:
+  - text: the manifest has none of them
+more-flawed-files:
+  - subject: uploads
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      flaw: empty files
+      before: 2
+      now: 420
+    text: "empty files (uploads): 420 on 2026-12-21, up from 2 on 2026-12-20"
+more-objects-than-before:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      name: large objects
+      before: 310
+      now: 312
+    text: "large objects (db): 312 objects on 2026-12-21, up from 310 on 2026-12-20"
+mounted-file-changed:
+  - subject: /run/secrets/db_password in web
+    text: "mounted file: /run/secrets/db_password in web: its content has changed"
+mounted-file-missing:
+  - subject: /run/secrets/db_password in web
+    text: "mounted file: /run/secrets/db_password in web is missing"
+mounted-file-unexpected:
+  - subject: /run/secrets/db_password in web
+    text: "mounted file: /run/secrets/db_password in web was not there before"
+mounted-file-unreadable:
+  - subject: /run/secrets/db_password in web
+    params:
+      difference: was "9f86d0819f86d0819f86d0819f86d0819f86d0819f86d0819f86d0819f86d081", is "no task runs"
+    text: 'mounted file: /run/secrets/db_password in web: was "9f86d0819f86d0819f86d0819f86d0819f86d0819f86d0819f86d0819f86d081", is "no task runs"'
+mounted-volume-driver-changed:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      before: nfs
+      now: local
+    text: "shop_web.1: /srv/files: driver: expected nfs, got local"
+mounted-volume-empty:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      entriesBefore: 12
+    text: "shop_web.1: /srv/files: is empty (12 entries before)"
+mounted-volume-entries-unreadable:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      entries: 12
+      denied: 1
+      deniedBefore: 0
+    text: "shop_web.1: /srv/files: the service's user can't read 1 of 12 entries (0 before)"
+mounted-volume-entries-unwritable:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      entries: 12
+      denied: 12
+      deniedBefore: 2
+    text: "shop_web.1: /srv/files: the service's user can't write 12 of 12 entries (2 before)"
+mounted-volume-missing:
+  - subject: "shop_web.1: /srv/files"
+    text: "shop_web.1: /srv/files: no running task mounts a volume there"
+mounted-volume-mode-changed:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      before: "0750"
+      now: "0755"
+    text: "shop_web.1: /srv/files: mode of its root directory: expected 0750, got 0755"
+mounted-volume-on-more-nodes:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      volume: shop_files
+      nodes: 2
+      nodesBefore: 1
+    text: "shop_web.1: /srv/files: volume shop_files exists on 2 nodes (1 before): one of them has data that the service does not see"
+mounted-volume-owner-changed:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      before: 1000:1000
+      now: 0:0
+    text: "shop_web.1: /srv/files: owner of its root directory: expected 1000:1000, got 0:0"
+mounted-volume-replaced:
+  - subject: "shop_web.1: /srv/files"
+    params:
+      before: shop_files
+      now: anonymous
+    text: "shop_web.1: /srv/files: volume: expected shop_files, got anonymous"
+mounted-volume-root-unwritable:
+  - subject: "shop_web.1: /srv/files"
+    text: "shop_web.1: /srv/files: the service's user can't create files in its root directory"
+mounts-not-inspected:
+  - text: volumes and bind mounts were not inspected
+new-task-not-running:
+  - subject: web
+    params:
+      error: "waited 60 s for a new task of web: the old one runs"
+    text: "waited 60 s for a new task of web: the old one runs"
+newest-backup-gone:
+  - subject: db
+    params:
+      backup: snapshot 1a2b3c4d of 2026-12-21 02:00 UTC
+    text: "the newest backup is missing: an earlier run restored snapshot 1a2b3c4d of 2026-12-21 02:00 UTC, but this run found only older backups (db)"
+newest-referenced-files-missing:
+  - params:
+      column: attachment.uuid
+      missingFiles: 30
+      referencedFiles: 120
+      filesUntil: 2026-11-20
+      rowsUntil: 2026-12-20
+    text: "the newest 30 of 120 files referenced by column attachment.uuid are missing: the backup has the referenced files only up to 2026-11-20, although rows were added until 2026-12-20"
+  - params:
+      column: attachment.uuid
+      missingFiles: 30
+      referencedFiles: 120
+      filesUntil: 2026-11-20
+    text: "the newest 30 of 120 files referenced by column attachment.uuid are missing: the backup has the referenced files only up to 2026-11-20"
+  - params:
+      column: attachment.uuid
+      missingFiles: 120
+      referencedFiles: 120
+    text: all 120 files referenced by column attachment.uuid are missing
+no-application-files:
+  - params:
+      skipped: []
+    text: there are no application files to check
+  - params:
+      skipped:
+        - volume: db-data
+          service: db
+    text: there are no application files to check; "db-data" was skipped, because the database service "db" mounts it, so the drill treats it as the storage of that database
+no-comparable-counts:
+  - text: no count of an earlier backup or of production is comparable with this backup
+no-database-has-tables:
+  - text: no database has tables
+no-directory-with-daily-files:
+  - text: this check applies only to directories that get new files almost every day, and the drill found no such directory in this backup
+no-earlier-counts:
+  - text: the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet
+no-file-read-in-time:
+  - text: no file could be read within the time budget
+no-file-references:
+  - params:
+      minimumFiles: 5
+      searchedColumns: 42
+    text: "the database does not seem to refer to files: no column contains the names of 5 or more restored files (42 text columns searched)"
+no-http-port:
+  - text: no service has a port that speaks HTTP
+no-known-file-format:
+  - params:
+      readFiles: 14
+    text: no known format among the 14 files read
+no-manager-reachable:
+  - params:
+      expected: 3
+      error: the swarm does not have a leader
+    text: "expected 3 reachable managers, got 0: the swarm does not have a leader"
+no-node-meets-constraints:
+  - subject: shop_db
+    params:
+      volumes:
+        - shop_data
+    text: "shop_db: no active node meets its constraints, so it does not start (its data is in shop_data)"
+no-referenced-file-due:
+  - text: no row names a file that this backup should contain
+no-restored-table-in-manifest:
+  - text: the manifest has no table that this drill restores
+no-secret-files:
+  - text: no secrets were found in the local files that the services need
+no-service-started:
+  - params:
+      isRestore: false
+    text: the drill starts no service
+  - params:
+      isRestore: true
+    text: the restore has started no service
+no-sql-database:
+  - text: the application has no SQL database
+no-text-values:
+  - text: the database has no text values that could be file names
+no-volumes-or-bind-mounts:
+  - text: no service of the drill has a volume or bind mount
+no-write-after-leader-loss:
+  - subject: m1
+    params:
+      error: the swarm does not have a leader
+    text: "without m1 no write was accepted: the swarm does not have a leader"
+node-certificate-expired:
+  - subject: w1
+    params:
+      expiredAt: 2026-12-19T03:00:00.000Z
+    text: "w1: its certificate has expired on 2026-12-19T03:00:00.000Z"
+node-has-wrong-manager-address:
+  - subject: w1
+    params:
+      address: 172.30.0.2
+    text: "w1: looks for a manager at 172.30.0.2, but no manager has that address"
+node-knows-no-manager:
+  - subject: w1
+    text: "w1: knows no manager"
+node-not-active:
+  - subject: w1
+    params:
+      state: inactive
+      error: ""
+    text: "w1: expected active, got inactive"
+  - subject: m1
+    params:
+      state: error
+      error: certificate has expired
+    text: "m1: expected active, got error certificate has expired"
 nothing-to-compare:
   - text: there was nothing to compare
+older-backups-gone:
+  - subject: db
+    params:
+      before: 30
+      now: 1
+      because: 30 disappeared; the oldest backup is now from 2026-12-21
+    text: "older backups (db): the repository went from 30 backups to 1 (30 disappeared; the oldest backup is now from 2026-12-21)"
+only-one-manager:
+  - subject: m1
+    text: "m1: is the only manager"
+only-size-compared:
+  - text: "only the size was compared: this backup and the earlier ones have no comparable counts"
+only-sql-data-restored:
+  - text: does not apply, because all the restored files and dumps belong to SQL databases
+own-tests-failed:
+  - params:
+      exitCode: 1
+      output:
+        - FAILED test_orders
+        - 1 failed, 12 passed
+    text: |-
+      your test suite (`tests` in the drill file) failed (exit code 1)
+      FAILED test_orders
+      1 failed, 12 passed
+own-tests-not-started:
+  - params:
+      exitCode: 127
+      lastLine: "sh: pytest: not found"
+    text: "your test suite (`tests` in the drill file) could not start (exit code 127); last line of output: sh: pytest: not found"
+  - params:
+      exitCode: 126
+    text: your test suite (`tests` in the drill file) could not start (exit code 126)
+own-tests-timed-out:
+  - params:
+      timeoutSeconds: 600
+      output: []
+    text: your test suite (`tests` in the drill file) timed out after 10 min
+page-links-failing:
+  - subject: web
+    params:
+      port: 80
+      failingLinks: 3
+      testedLinks: 40
+      newlyFailingLinks: 2
+      statuses:
+        - 500
+        - 502
+    text: the site at web:80 has 3 links that fail with status 500 or 502 (40 links tested); 2 of the failing links worked in an earlier drill
+  - subject: web
+    params:
+      port: 80
+      error: "ERROR: unknown column"
+      failingLinks: 1
+      testedLinks: 40
+      newlyFailingLinks: 1
+      statuses:
+        - 500
+    text: "the site at web:80 has 1 link that fails with status 500 (40 links tested); the failing link worked in an earlier drill (the service logged: ERROR: unknown column)"
+  - subject: web
+    params:
+      port: 80
+      failingLinks: 1
+      testedLinks: 2
+      newlyFailingLinks: 0
+      statuses:
+        - 500
+      mayLack: a possible cause is that there is no restore target for the volume uploads
+    text: the site at web:80 has 1 link that fails with status 500 (2 links tested); a possible cause is that there is no restore target for the volume uploads
+part-not-measured:
+  - text: a part was not measured
+part-not-restored:
+  - text: a part was not restored
+partial-recovery-missed-rto:
+  - params:
+      estimateSeconds: 36000
+      isLowerBound: false
+      rtoSeconds: 3600
+      isFullLonger: true
+    text: even this partial recovery missed the RTO of 1 h, and a full one would take about 10 h
+  - params:
+      estimateSeconds: 5400
+      isLowerBound: false
+      rtoSeconds: 3600
+      isFullLonger: false
+    text: even this partial recovery missed the RTO of 1 h, and a full one would take at least as long
+port-not-listening:
+  - subject: web
+    params:
+      port: 80
+      error: "ERROR: no such table: users"
+      passedDeadline: the RTO of 10 min
+      workedBefore: true
+    text: "web:80 was open in an earlier drill: nothing listens on web:80, and the RTO of 10 min is over (the service logged: ERROR: no such table: users)"
+  - subject: web
+    params:
+      port: 80
+      workedBefore: false
+      worksOnEmptyVolumes: true
+    text: "the port web:80 stays closed after the restore, although it opens when the service starts with empty volumes: nothing listens on web:80"
+  - subject: web
+    params:
+      port: 80
+    text: nothing listens on web:80
+production-data-not-restored:
+  - subject: cache
+    text: "the data of cache is missing: production had it, and the drill does not restore it"
+production-database-missing:
+  - subject: db
+    params:
+      database: billing
+      tables: 12
+      rows: 4310
+    text: "the database billing (db) is missing: production had 12 tables with 4310 rows in it"
+production-definition-missing:
+  - subject: db
+    params:
+      definition: trigger audit of orders
+    text: "trigger audit of orders (db) is missing: production had it"
+production-directory-missing:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: "the directory uploads/avatars is missing: production had 420 files (8.4 MB) in it"
+  - subject: uploads
+    params:
+      path: uploads/exports
+      files: 0
+    text: "the directory uploads/exports is missing: production had it, without files so far"
+production-files-emptied:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: "420 files (8.4 MB) in uploads/avatars are empty: production had data there"
+production-files-missing:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: "420 files (8.4 MB) in uploads/avatars are missing: production had them"
+  - subject: uploads
+    params:
+      path: uploads/avatars/…
+      files: 1
+    text: "uploads/avatars/… is missing: production had it"
+production-mount-empty:
+  - text: production had no file in it
+production-mount-not-defined:
+  - subject: uploads
+    params:
+      files: 420
+      bytes: 8400000
+      isBindMount: false
+    text: the volume uploads is not restored, because the compose files of the drill do not define it. Production had 420 files (8.4 MB) in it
+    advice: Add it to the compose files, and add a target for it under `restore` in the drill file. If this data is not needed, run the suggested `accept` command
+production-mount-not-fully-listed:
+  - subject: uploads
+    params:
+      reason: permission denied
+    text: "uploads is not fully compared with production: permission denied"
+production-mount-not-listed:
+  - params:
+      reason: permission denied
+    text: permission denied
+production-mount-not-restored:
+  - subject: uploads
+    params:
+      files: 420
+      bytes: 8400000
+      isBindMount: false
+    text: the volume uploads is not restored, but production had 420 files (8.4 MB) in it
+  - subject: ./media
+    params:
+      files: 420
+      bytes: 8400000
+      isBindMount: true
+    text: the bind mount ./media is not restored, but production had 420 files (8.4 MB) in it
+production-secret-file-missing:
+  - subject: uploads
+    params:
+      path: uploads/signing.key
+    text: "the key or secret file uploads/signing.key is missing: production had it"
+production-table-missing:
+  - subject: db
+    params:
+      table: order_items
+      before: 59850
+      now: null
+    text: "table order_items (db): gone, production had 59,850 rows"
+project-not-in-manifest:
+  - params:
+      project: shop
+    text: the manifest has no project shop
+    advice: Write the manifest while the containers exist, and use production's project name in the drill
+raft-has-wrong-address:
+  - subject: m1
+    params:
+      expected: 172.30.0.5
+      address: 172.30.0.2
+    text: "raft: expected m1 at 172.30.0.5, got 172.30.0.2"
+  - subject: m1
+    params:
+      expected: 172.30.0.5
+      address: ""
+    text: "raft: expected m1 at 172.30.0.5, got none"
+raft-lists-lost-manager:
+  - subject: m3
+    params:
+      address: 172.30.0.4
+    text: "raft: expected m3 at no address, it is gone, got 172.30.0.4"
+referenced-directory-empty:
+  - subject: data
+    params:
+      column: attachment.uuid
+      directory: data/attachments
+      isBelow: false
+    text: attachment.uuid names files that were not restored, and data/attachments is empty
+  - subject: data
+    params:
+      column: attachment.uuid
+      directory: data/gitea
+      isBelow: true
+    text: attachment.uuid names files that were not restored, and a folder for them in data/gitea is empty
+referenced-files-missing:
+  - params:
+      column: attachment.uuid
+      missingFiles: 14
+      referencedFiles: 120
+      earlier:
+        missingFiles: 2
+        referencedFiles: 118
+    text: 14 of 120 files referenced by column attachment.uuid are missing, and 2 of 118 were missing in an earlier backup
+  - params:
+      column: attachment.uuid
+      missingFiles: 1
+      referencedFiles: 120
+    text: "1 of 120 files referenced by column attachment.uuid is missing from the restored data: production may lack them, too"
+replaced-manager-in-quorum:
+  - subject: m3
+    params:
+      nodeId: r4j7b2s9ue1a
+    text: "m3: the manager that it replaced still counts for the quorum: docker node demote r4j7b2s9ue1a"
+replica-volumes-not-restored:
+  - subject: worker
+    params:
+      tasks: 3
+    text: worker has a separate volume for each of its 3 tasks, but the drill restored only one of them
+    advice: If the volumes differ in production, back up each of them
+  - subject: agent
+    text: agent has a separate volume for each node, but the drill restored only one of them
+    advice: If the volumes differ in production, back up each of them
+restore-target-missing:
+  - subject: uploads
+    params:
+      targets:
+        - name: uploads
+          services:
+            - web
+          isBindMount: false
+          proposal:
+            files: TODO-path
+    text: the drill has no restore target for uploads (used by service web)
+    advice: "Add `uploads: { files: TODO-path }` under `restore` in the drill file, and replace TODO-path with the path in the backup. Or use the value `{ empty: <reason> }` to start without data."
+  - subject: web:/tmp
+    params:
+      targets:
+        - name: web:/tmp
+          services: []
+          isBindMount: false
+          proposal:
+            empty: rebuilt at start
+    text: the drill has no restore target for web:/tmp
+    advice: "Add `web:/tmp: { empty: rebuilt at start }` under `restore` in the drill file. The text after `empty:` is your reason for starting without data. Or use the value `{ files: <path in the backup> }` to restore the data."
+  - subject: ./conf
+    params:
+      targets:
+        - name: ./conf
+          services:
+            - web
+            - worker
+          isBindMount: true
+          why: it has changed since the last commit
+          proposal:
+            project: TODO-why
+    text: the drill has no restore target for ./conf (used by services web and worker, but it has changed since the last commit)
+    advice: "Add `./conf: { project: TODO-why }` under `restore` in the drill file, and replace TODO-why with a reason. Or use the value `{ files: <path in the backup> }` to restore the data, or `{ empty: <reason> }` to start without data."
+  - subject: ./conf
+    params:
+      targets:
+        - name: ./conf
+          services:
+            - web
+            - worker
+          isBindMount: true
+          why: the path does not exist on this machine
+          mend: Create the missing file or directory, with the contents that the service needs.
+    text: the drill has no restore target for ./conf (used by services web and worker, but the path does not exist on this machine)
+    advice: Create the missing file or directory, with the contents that the service needs.
+  - params:
+      targets:
+        - name: uploads
+          services:
+            - web
+          isBindMount: false
+          proposal:
+            files: TODO-path
+          why: its restore target has only app.db, and no file beside it
+        - name: ./conf
+          services:
+            - web
+            - worker
+          isBindMount: true
+          why: the Git submodule is not checked out
+          mend: Run `git submodule update --init --recursive` before the drill.
+    text: the drill has no restore target for uploads (used by service web, but its restore target has only app.db, and no file beside it), ./conf (used by services web and worker, but the Git submodule is not checked out)
+    advice: "Add `uploads: { files: TODO-path }` under `restore` in the drill file. Check the suggestion, and replace any TODO. Use `{ files: <path in the backup> }` to restore the data. If the data needs no backup, use `{ empty: <reason> }` to start without data, or `{ project: <reason> }` to use the files in your project directory. Run `git submodule update --init --recursive` before the drill."
+restore-targets-left-to-runbook:
+  - text: the runbook decides what is restored
+restored-data-not-counted:
+  - text: the restored data was not counted
+restored-file-attributes-differ:
+  - subject: uploads
+    params:
+      path: 2026/logo.png
+      listed:
+        bytes: 5120
+        uid: 33
+        gid: 33
+        mode: "640"
+      restored:
+        bytes: 5120
+        uid: 0
+        gid: 33
+        mode: "640"
+    text: "uploads: 2026/logo.png: the backup lists 5120 bytes (owner 33:33, mode 640), but the restore has 5120 bytes (owner 0:33, mode 640)"
+  - subject: uploads
+    params:
+      path: 2026/logo.png
+      listed:
+        type: symlink
+        uid: 33
+        gid: 33
+      restored:
+        bytes: 5120
+        uid: 33
+        gid: 33
+        mode: "640"
+    text: "uploads: 2026/logo.png: the backup lists symlink (owner 33:33), but the restore has 5120 bytes (owner 33:33, mode 640)"
+restored-file-missing:
+  - subject: uploads
+    params:
+      path: 2026/logo.png
+    text: "uploads: 2026/logo.png: is missing"
+restored-file-size-differs:
+  - subject: uploads
+    params:
+      path: 2026/logo.png
+      listedBytes: 5120
+      restoredBytes: 4096
+    text: 'uploads: the file "2026/logo.png" has 4096 bytes after the restore, but the backup lists 5120 bytes'
+restored-files-all-empty:
+  - subject: uploads
+    params:
+      isTypeScript: false
+    text: all files in uploads are empty (0 bytes) after the restore
+    advice: "If production has data there, fix the backup job or the restore target. If it is empty in production too, set `uploads: { empty: <why> }` under `restore` in the drill file, and replace <why> with the reason."
+restored-files-differ:
+  - subject: uploads
+    params:
+      differingFiles: 3
+      files: 1200
+    text: "uploads: 3 of 1200 files do not match the backup's listing"
+restored-volume-empty:
+  - subject: uploads
+    params:
+      isTypeScript: false
+    text: uploads is empty after the restore
+    advice: "If production has data there, fix the backup job or the restore target. If it is empty in production too, set `uploads: { empty: <why> }` under `restore` in the drill file, and replace <why> with the reason."
+  - subject: uploads
+    params:
+      isTypeScript: true
+    text: uploads is empty after the restore
+    advice: 'If production has data there, fix the backup job or the restore target. If it is empty in production too, add `mounts: { "uploads": { empty: "<why>" } }` to the options of `stack()` or `composeProject()` in the code of the drill, and replace <why> with the reason.'
+root-certificate-changed:
+  - text: expected the same root certificate, got another one
+root-certificate-rotating:
+  - text: expected no rotation of the root certificate, one is in progress
+routing-mesh-not-answering:
+  - subject: w1
+    params:
+      error: "waited 45 s for an answer from w1: HTTP/1.1 502 Bad Gateway"
+    text: "waited 45 s for an answer from w1: HTTP/1.1 502 Bad Gateway"
+runbook-changes-host:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: systemctl restart docker
+      exitCode: 1
+      continued: true
+    text: "restore.sh, line 12: `systemctl restart docker` exited with code 1: the lab does not allow changes to the host, such as its kernel or systemd. The runbook continued after this error"
+    advice: If the restore works without the command, add the command to the list `runbook.may-fail` in the drill file.
+runbook-command-failed:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: docker exec db pg_restore /backup/db.dump
+      exitCode: 1
+      continued: true
+    text: "restore.sh, line 12: `docker exec db pg_restore /backup/db.dump` exited with code 1. The runbook continued after this error"
+  - subject: restore.sh
+    params:
+      line: 12
+      command: docker volume rm db
+      exitCode: 1
+      continued: true
+      error: "get db: no such volume"
+      removes: docker volume rm
+    text: "restore.sh, line 12: `docker volume rm db` exited with code 1: get db: no such volume. The runbook continued after this error. On a new machine, there is nothing to remove or stop. To ignore this error, add `may-fail: [ docker volume rm ]` to `runbook`"
+  - subject: restore.sh
+    params:
+      line: 12
+      command: ./load.sh
+      exitCode: 2
+      continued: true
+      inside: load.sh, line 4
+    text: "restore.sh, line 12: `./load.sh` exited with code 2 (load.sh, line 4). The runbook continued after this error"
+  - subject: restore.sh
+    params:
+      line: 12
+      command: …
+      exitCode: 1
+      continued: false
+      innerCommand: docker start db
+    text: "restore.sh, line 12: `…` exited with code 1 (`docker start db`)"
+runbook-command-killed:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: gzip -d db.sql.gz
+      exitCode: 137
+      continued: true
+    text: "restore.sh, line 12: `gzip -d db.sql.gz` exited with code 137: the command was interrupted or killed. The runbook continued after this error"
+    advice: If nobody interrupted the drill, check whether this machine ran out of memory.
+runbook-hangs:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: until pg_isready; do
+      stoppedAfterSeconds: 600
+    text: "restore.sh, line 12: `until pg_isready; do` did not end: it made no more progress, so the runbook was stopped after 10 min"
+runbook-needs-docker-daemon:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: docker -H tcp://prod:2375 ps
+      exitCode: 1
+      continued: true
+    text: "restore.sh, line 12: `docker -H tcp://prod:2375 ps` exited with code 1: no Docker daemon is reachable at that address in the lab. The runbook continued after this error"
+    advice: Check which Docker daemon the command connects to. If the restore works without the command, add the command to the list `runbook.may-fail` in the drill file.
+runbook-needs-image:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: docker run alpine:3.20 true
+      exitCode: 125
+      continued: true
+      image: alpine:3.20
+    text: "restore.sh, line 12: `docker run alpine:3.20 true` exited with code 125: the lab does not have the image alpine:3.20. The runbook continued after this error"
+    advice: Add the image to the list `runbook.pulls` in the drill file.
+runbook-needs-network:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: scp nas:/backup/db.dump .
+      exitCode: 255
+      continued: true
+      host: nas
+    text: "restore.sh, line 12: `scp nas:/backup/db.dump .` exited with code 255: the lab is isolated from your network, so it cannot reach nas. The runbook continued after this error"
+    advice: "If the command downloads the backup, tell the lab to serve your backup at that address: add a line under `restore` in the drill file. For example, `backup@nas:/volume1/nightly: { files: /srv/backups }` serves the directory /srv/backups of your backup as backup@nas:/volume1/nightly. If the restore works without the command, add the command to the list `runbook.may-fail` in the drill file."
+  - subject: restore.sh
+    params:
+      line: 12
+      command: ping -c 1 10.1.0.9
+      exitCode: 2
+      continued: true
+    text: "restore.sh, line 12: `ping -c 1 10.1.0.9` exited with code 2: the lab is isolated from your network, so it cannot reach other hosts. The runbook continued after this error"
+    advice: "If the command downloads the backup, tell the lab to serve your backup at that address: add a line under `restore` in the drill file. For example, `backup@nas:/volume1/nightly: { files: /srv/backups }` serves the directory /srv/backups of your backup as backup@nas:/volume1/nightly. If the restore works without the command, add the command to the list `runbook.may-fail` in the drill file."
+runbook-needs-program:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: zstd -d db.sql.zst
+      exitCode: 127
+      continued: true
+      program: zstd
+    text: "restore.sh, line 12: `zstd -d db.sql.zst` exited with code 127: the lab does not have the program zstd. The runbook continued after this error"
+    advice: If the name of the program is spelled correctly, add its Debian package to the list `runbook.packages` in the drill file.
+runbook-out-of-resources:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: tar -xf files.tar
+      exitCode: 2
+      continued: true
+    text: "restore.sh, line 12: `tar -xf files.tar` exited with code 2: the host of the lab is out of disk space, memory or another resource. The runbook continued after this error"
+    advice: Check this machine with `swarm-drill doctor`, and free up what it lacks.
+runbook-waits-for-input:
+  - subject: restore.sh
+    params:
+      line: 12
+      command: ./confirm.sh
+    text: "restore.sh, line 12: `./confirm.sh` waits for input: add the answer to the list `runbook.answers` in the drill file"
+runbook-works-on-second-run:
+  - text: the drill ran the runbook a second time, and then no line failed, so the runbook probably has to wait for something before this line
+service-cannot-read-files:
+  - subject: uploads
+    params:
+      service: web
+      user: 1000:1000
+      owner: 0:0
+    text: service web runs as 1000:1000, and cannot read any file or folder of uploads, which was restored with the owner 0:0
+  - subject: uploads
+    params:
+      service: web
+      user: 1000:1000
+    text: service web runs as 1000:1000, and cannot read any file or folder of uploads, because the restored permissions forbid it
+service-cannot-write-files:
+  - subject: uploads
+    params:
+      service: web
+      user: 1000:1000
+      owner: 0:0
+      mustWrite: true
+    text: service web runs as 1000:1000, and cannot write to any file or folder of uploads, which was restored with the owner 0:0
+  - subject: uploads
+    params:
+      service: web
+      user: 1000:1000
+      owner: 0:0
+      mustWrite: false
+    text: service web runs as 1000:1000, and cannot write to any file or folder of uploads, which was restored with the owner 0:0. The drill cannot tell whether the service needs to write there
+    advice: "Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`. If the service only reads the files, mount them with :ro, or add `read-only: true` to their restore target"
+service-cannot-write-some-files:
+  - subject: uploads
+    params:
+      service: web
+      unwritableFiles: 3
+      files: 120
+    text: web can't write 3 of 120 files and directories of uploads
+service-has-no-expectation:
+  - params:
+      services:
+        - queue
+      proposal:
+        line: "- { command: TODO-command, in: queue, at-least: 1 }"
+        service: queue
+    text: no expectation checks that the service queue can read its data
+    advice: "Add this line under `expect:` in the drill file, and replace TODO-command with a command that makes the application read its data and print one number, such as its number of users: - { command: TODO-command, in: queue, at-least: 1 }"
+  - params:
+      services:
+        - web
+        - queue
+    text: no expectation checks that the services web, queue can read their data
+service-lacks-containers:
+  - subject: web
+    params:
+      difference: "web has ended: non-zero exit (1)"
+    text: "web has ended: non-zero exit (1)"
+service-lacks-tasks:
+  - subject: web
+    params:
+      difference: "web runs 0 of 1 tasks (pending: no suitable node)"
+    text: "web runs 0 of 1 tasks (pending: no suitable node)"
+service-not-pinned:
+  - subject: shop_db
+    params:
+      nodes:
+        - m1
+        - w1
+      volumes:
+        - shop_data
+    text: "shop_db: may start on m1, w1, and finds an empty shop_data on all but one of them"
+service-not-running:
+  - subject: web
+    params:
+      error: the log of service "web" says "the database is newer"
+      workedBefore: true
+    text: 'service "web" ran in an earlier drill, but does not run now: the log of service "web" says "the database is newer"'
+  - subject: web
+    params:
+      error: the log of service "web" says "the database is newer"
+      workedBefore: false
+      worksOnEmptyVolumes: true
+    text: 'service "web" does not run with the restored data, although it runs with empty volumes: the log of service "web" says "the database is newer"'
+  - subject: web
+    params:
+      error: the log of service "web" says "the database is newer"
+      workedBefore: false
+      failsAlikeOnEmptyVolumes: true
+    text: 'service "web" does not run: the log of service "web" says "the database is newer". The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected'
+  - subject: web
+    params:
+      error: the log of service "web" says "the database is newer"
+      workedBefore: false
+      mayLack: a possible cause is that there is no restore target for the volume uploads
+    text: 'service "web" does not run: the log of service "web" says "the database is newer"; a possible cause is that there is no restore target for the volume uploads'
+  - subject: web
+    params:
+      error: the log of service "web" says "the database is newer"
+    text: the log of service "web" says "the database is newer"
+service-not-started-by-runbook:
+  - subject: worker
+    params:
+      workedBefore: false
+    text: 'service "worker" does not run: the runbook has not started worker'
+smaller-file-examples:
+  - subject: uploads
+    params:
+      paths:
+        - avatars/1.png
+        - avatars/2.png
+    text: "files that became smaller (uploads): avatars/1.png, avatars/2.png"
+sqlite-files-damaged:
+  - subject: data
+    params:
+      damaged: 1
+      read: 1
+      filledWithNulls: 0
+      isSample: false
+      directories: []
+      hasMoreDirectories: false
+    text: the only SQLite database in "data" is damaged, according to SQLite’s integrity check
+sqlite-full-text-index-stale:
+  - subject: data
+    params:
+      databases: 1
+    text: "data has 1 SQLite database with a full-text index that differs from its table: rebuild the index if searches miss rows"
+subnet-outside-pool:
+  - params:
+      leader: m1
+      subnet: 10.0.1.0/24
+      subnetSize: 26
+      pools:
+        - 10.90.0.0/16
+    text: "new network with m1 as leader: expected a /26 of 10.90.0.0/16, got 10.0.1.0/24"
+swarm-id-changed:
+  - params:
+      expected: k3v9x1c7qz0m
+      id: p8d2h5n4wy6t
+    text: expected the swarm k3v9x1c7qz0m, got p8d2h5n4wy6t
+swarm-object-missing:
+  - subject: db_password
+    params:
+      kind: secret
+    text: the secret db_password is missing from the restored swarm, although it existed when the backup was made
+symlink-data-not-restored:
+  - subject: uploads
+    params:
+      symlinks: 2
+    text: uploads has 2 symlinks to data outside the restored directory, and that data was not restored
+    advice: To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data
+table-corrupt:
+  - subject: db
+    params:
+      table: orders
+      checker: amcheck
+    text: "db: table orders is damaged: amcheck found corrupt rows or pages"
+  - subject: db
+    params:
+      table: orders
+      checker: CHECK TABLE
+    text: "db: table orders is damaged: CHECK TABLE reports corrupt or missing data"
+table-crashes-server:
+  - subject: db
+    params:
+      table: orders
+    text: "db: table orders is damaged: the server crashed while reading it"
+table-gone:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      table: carts
+      before: 50
+      now: null
+    text: "table carts (db): missing from the backup of 2026-12-21, but it had 50 rows in the backup of 2026-12-20"
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      table: carts
+      before: 1
+      now: null
+      because: schema_migrations has grown
+    text: "table carts (db): missing from the backup of 2026-12-21, but it had 1 row in the backup of 2026-12-20 (schema_migrations has grown)"
+table-grew:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      table: orders
+      before: 20009
+      now: 20010
+    text: "table orders (db): 20,010 rows on 2026-12-21, up from 20,009 on 2026-12-20"
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      table: coupons
+      before: null
+      now: 1
+    text: "table coupons (db): 1 row on 2026-12-21, up from none on 2026-12-20"
+table-index-corrupt:
+  - subject: db
+    params:
+      table: orders
+      index: orders_pkey
+    text: "db: table orders is damaged: index orders_pkey is corrupt"
+table-lost-rows:
+  - subject: db
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      table: order_items
+      before: 59850
+      now: 0
+    text: "table order_items (db): 0 rows on 2026-12-21, down from 59,850 on 2026-12-20"
+  - subject: minio
+    params:
+      earlierDate: 2026-12-20
+      date: 2026-12-21
+      table: invoices
+      before: 4200
+      now: 12
+      part: bucket
+      unit: objects
+    text: "bucket invoices (minio): 12 objects on 2026-12-21, down from 4,200 on 2026-12-20"
+table-page-corrupt:
+  - subject: db
+    params:
+      table: orders
+    text: "db: table orders is damaged: the server logged a corrupt page"
+table-rows-unreadable:
+  - subject: db
+    params:
+      table: orders
+    text: "db: table orders is damaged: some rows cannot be read"
+tasks-not-converged:
+  - params:
+      error: "waited 30 s for the services: web runs 0 of 1 tasks (starting)"
+    text: "waited 30 s for the services: web runs 0 of 1 tasks (starting)"
+top-directories-empty:
+  - subject: data
+    params:
+      directories:
+        - plugins
+      more: 0
+    text: "data has 1 empty folder at the top level: plugins"
+  - subject: data
+    params:
+      directories:
+        - avatars
+        - cache
+        - exports
+        - imports
+        - lfs
+        - logs
+        - packages
+        - plugins
+      more: 2
+    text: "data has 10 empty folders at the top level: avatars, cache, exports, imports, lfs, logs, packages, plugins and 2 more"
+unlock-key-rejected:
+  - subject: m2
+    params:
+      error: invalid key
+    text: "m2: the unlock key of the swarm does not open it: invalid key"
+vault-accepts-wrong-key:
+  - text: "an artifact: can be decrypted with a new, unrelated key"
+vault-encryption-not-declared:
+  - text: only the drill's own job used the vault, and it does not declare whether it encrypts
+vault-file-not-encrypted:
+  - params:
+      path: stream/db/dump.sql
+      canary: canary-5f3a9c1e
+    text: 'stream/db/dump.sql: contains "canary-5f3a9c1e" in plain text'
+vault-gateway-has-volume:
+  - params:
+      volume: spool
+    text: "gateway: has the volume spool"
+vault-restarted:
+  - text: "vault: created or started again since the backup"
+vault-shares-container:
+  - subject: m1
+    text: "m1: its container is the vault's"
+vault-shares-network:
+  - subject: m1
+    params:
+      network: vault-net
+    text: "m1: shares the network vault-net with the vault"
+vault-shares-volume:
+  - subject: m1
+    params:
+      volume: vault-data
+    text: "m1: shares the volume vault-data with the vault"
+write-after-backup-missing:
+  - params:
+      id: order-42
+    text: "order-42: is missing"
+write-after-backup-present:
+  - params:
+      id: order-42
+    text: "order-42: was written after the backup and is present, so the data did not come from the backup"

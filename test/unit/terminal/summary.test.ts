@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { advised, withCause } from '../../../src/model/advised-text.ts';
+import { advised } from '../../../src/model/advised-text.ts';
+import { wholeOf } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { buildReport } from '../../../src/pipeline/report/build.ts';
 import { buildRun } from '../../../src/pipeline/report/run.ts';
@@ -382,7 +383,11 @@ test('prints each remedy below its failures, and last those that may be a conseq
 
 test('shows what happened to an unproven expectation, its possible cause and the advice on separate lines', () => {
   const report = buildReport(recoveredSample());
-  const detail = advised(withCause('service "web" is not ready', 'a substitute image'), 'Pull the image');
+  const detail = wholeOf({
+    text: 'service "web" is not ready',
+    cause: 'a substitute image',
+    advice: ['Pull the image'],
+  });
   const check = {
     ...report.checks[0],
     kind: 'expectation',

@@ -32,7 +32,7 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'swarm-of-file',
     stage: 'data',
     make: ({ session, found }) => (found.swarm ? [swarmCameBack(session.swarm, found.swarm.manifest)] : []),
-    rule: ['pipeline/restore/swarm/swarm-contents.ts'],
+    rule: ['pipeline/restore/swarm/swarm-contents.ts', 'swarm-backup/file/manifest.ts'],
     except: {
       restore: 'the command verifies the swarm state while restoring it, and may use an existing swarm',
     },
@@ -41,7 +41,11 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'runbook-works',
     stage: 'data',
     make: ({ runbook }) => (runbook ? [runbookWorks(runbook)] : []),
-    rule: ['pipeline/restore/runbook/check.ts', 'pipeline/restore/runbook/judge.ts'],
+    rule: [
+      'pipeline/restore/runbook/check.ts',
+      'pipeline/restore/runbook/limits.ts',
+      'pipeline/restore/runbook/judge.ts',
+    ],
     writes: 'if the runbook fails, this check runs the runbook a second time, which could change data',
   },
   // Early, because what is missing is the cause of most other failures.
@@ -51,6 +55,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: matchesProduction,
     rule: [
       'pipeline/verify/checks/matches-production.ts',
+      'pipeline/verify/trends/change-finding.ts',
       'pipeline/verify/production/',
       'pipeline/verify/trends/production.ts',
       'pipeline/verify/trends/tolerance.ts',
@@ -279,7 +284,11 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'services-run',
     stage: 'controls',
     make: servicesWork,
-    rule: ['pipeline/verify/application/findings.ts', 'pipeline/verify/application/services/'],
+    rule: [
+      'pipeline/verify/application/findings.ts',
+      'pipeline/verify/checks/services-up.ts',
+      'pipeline/verify/application/services/',
+    ],
     writes: EMPTIES,
     readOnly: servicesAreUp,
   },
@@ -340,6 +349,12 @@ export const CHECKS: readonly CheckRow[] = [
     make: hasAllOfBefore,
     rule: [
       'pipeline/verify/checks/changes.ts',
+      'pipeline/verify/trends/change-facts.ts',
+      'pipeline/verify/trends/change-finding.ts',
+      'pipeline/verify/trends/series.ts',
+      'pipeline/verify/trends/reasons.ts',
+      'pipeline/verify/trends/count-files.ts',
+      'pipeline/verify/checks/earlier.ts',
       'pipeline/verify/trends/compare.ts',
       'pipeline/verify/trends/judge.ts',
       'pipeline/verify/trends/gone.ts',
