@@ -6,8 +6,8 @@ import type { Check } from '../model/check.ts';
 import { sha256 } from '../support/sha256.ts';
 
 /**
- * Returns the SHA-256 of a check's observing function, and of the rule of its kind. One without a kind has its name instead, and what it
- * covers and leaves open; what its function calls is then named only by the commit of the run.
+ * Returns the SHA-256 of a check's observing function, of its kind or else its name, and of its rule. A drill's own check has no rule,
+ * and what it covers and leaves open counts instead; what its function calls is then named only by the commit of the run.
  */
 export function hashDefinition(check: Check): string {
   const { name, kind, required, doesNotProve, covers, aspect, mustDiffer } = check;
@@ -15,6 +15,8 @@ export function hashDefinition(check: Check): string {
   const rule = ruleOf(check);
   if (rule) return sha256(JSON.stringify([kind, codeOf(text), hashRule(rule)]));
   const turned = mustDiffer ? ['must differ'] : [];
+  if (Array.isArray(check.ruleFiles))
+    return sha256(JSON.stringify([name, required, codeOf(text), hashRule(check.ruleFiles), ...turned]));
   return sha256(JSON.stringify([name, required, doesNotProve, covers, aspect ?? null, text, ...turned]));
 }
 

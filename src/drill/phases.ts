@@ -341,7 +341,7 @@ export async function runChecks(
     const result = await runCheck(
       check,
       areLast && check === checks.at(-1),
-      check.ruleFiles ? observeOwn : undefined,
+      check.kind !== undefined && check.ruleFiles ? observeOwn : undefined,
     );
     journal.write({ event: 'check', check: result });
     results.push(result);

@@ -76,6 +76,62 @@ export const CHECK_RULES = {
   'vault-isolated': ['pipeline/verify/baseline/vault/isolation.ts'],
 } as const;
 
+/** The rules of the built-in checks that have no kind, because ledgers know them by their names. */
+export const NAMED_RULES = {
+  attemptFailed: ['pipeline/verify/baseline/attempt-failed.ts'],
+  inventory: [
+    'pipeline/verify/baseline/inventory.ts',
+    'pipeline/verify/baseline/stack/rebuilt-inventory.ts',
+    'pipeline/verify/baseline/stack/rebuilt-objects.ts',
+    'lab/swarm/differences.ts',
+    'lab/swarm/inventory.ts',
+    'lab/swarm/network-spec.ts',
+    'lab/swarm/service/service-spec.ts',
+  ],
+  mountedFiles: [
+    'pipeline/verify/baseline/mounted.ts',
+    'pipeline/verify/baseline/rendered-template.ts',
+    'pipeline/verify/baseline/swarm/new-task.ts',
+    'pipeline/verify/baseline/volumes/service-containers.ts',
+    'pipeline/verify/baseline/stack/project-secrets.ts',
+    'lab/swarm/differences.ts',
+  ],
+  routingMesh: ['pipeline/verify/baseline/routing-mesh.ts'],
+  tasks: [
+    'pipeline/verify/baseline/tasks.ts',
+    'lab/swarm/service/convergence.ts',
+    'lab/swarm/service/task-progress.ts',
+    'lab/swarm/service/steady.ts',
+  ],
+  containers: [
+    'pipeline/verify/baseline/stack/containers-running.ts',
+    'pipeline/deploy/running.ts',
+    'pipeline/deploy/project/container-state.ts',
+  ],
+  addressPool: ['pipeline/verify/baseline/swarm/address-pool.ts'],
+  identity: ['pipeline/verify/baseline/swarm/identity.ts', 'lab/swarm/differences.ts'],
+  locked: ['pipeline/verify/baseline/swarm/locked.ts', 'lab/swarm/autolock.ts'],
+  managers: [
+    'pipeline/verify/baseline/swarm/managers.ts',
+    'pipeline/verify/baseline/swarm/manager-addresses.ts',
+    'lab/swarm/peers.ts',
+  ],
+  nodes: ['pipeline/verify/baseline/swarm/nodes.ts'],
+  volumes: [
+    'pipeline/verify/baseline/volumes/data-in-volumes.ts',
+    'pipeline/verify/baseline/volumes/mounted-volumes.ts',
+    'pipeline/verify/baseline/volumes/pinned.ts',
+    'pipeline/verify/baseline/volumes/service-containers.ts',
+    'pipeline/verify/baseline/volumes/volume-facts.ts',
+    'lab/swarm/service/placement.ts',
+  ],
+  vaultEncryption: [
+    'pipeline/verify/baseline/vault/encryption.ts',
+    'pipeline/verify/baseline/vault/search.sh',
+  ],
+  writes: ['drill/writes/acknowledged-writes.ts'],
+} as const;
+
 /** The kinds that reports and released ledgers refer to. A new row of the table needs no entry here. */
 export type CheckKind =
   | keyof typeof CHECK_RULES

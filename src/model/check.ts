@@ -79,7 +79,7 @@ export interface Check {
   readonly name: string;
   /** @internal Set for checks that swarm-drill adds to a drill. */
   readonly kind?: string | undefined;
-  /** @internal Files and folders of `src/` with the rule of its kind. */
+  /** @internal Files and folders of `src/` with its rule. */
   readonly ruleFiles?: readonly string[];
   /** @internal The text of the user's function that `observe` calls. */
   readonly source?: string;

@@ -1,5 +1,6 @@
 // Which acknowledged writes must be there after the restore, and which must not. Two random ones are sentinels: that from just before the
 // backup must be restored. That from after it shows whether a restore took its data from anywhere but the backup.
+import { NAMED_RULES } from '../../model/check-kinds.ts';
 import type { Check } from '../../model/check.ts';
 import { observed } from '../../model/observation.ts';
 import type { ContinuousWrites } from './continuous-writes.ts';
@@ -56,6 +57,7 @@ const allPresent = (
   listPresent: () => Promise<readonly string[]>,
 ): Check => ({
   ...about,
+  ruleFiles: NAMED_RULES.writes,
   required: true,
   covers: [],
   async observe() {
@@ -74,6 +76,7 @@ export const lateSentinelAsExpected = (
   recoveryPoint: RecoveryPoint,
 ): Check => ({
   name: `sentinel from after the backup ${recoveryPoint === 'backup' ? 'absent' : 'present'}`,
+  ruleFiles: NAMED_RULES.writes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.lateSentinel,
   covers: [],

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { hashDefinition, hashFiles } from '../../../src/drill/check-definition.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
-import { CHECK_RULES, DATABASE_RULES } from '../../../src/model/check-kinds.ts';
+import { CHECK_RULES, DATABASE_RULES, NAMED_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { CHECKS } from '../../../src/pipeline/verify/checks/table.ts';
 import { globSync } from '../../../src/support/backports/backports.ts';
@@ -67,8 +67,15 @@ test('the wording in a folder of the rule does not change the hash', async () =>
 const RULE_FILES = [
   ...CHECKS.flatMap(({ rule }) => rule),
   ...Object.values(CHECK_RULES).flat(),
+  ...Object.values(NAMED_RULES).flat(),
   ...Object.values(DATABASE_RULES).flat(),
 ];
+
+test('a built-in check without a kind is another one with another rule, and the same with other words', () => {
+  const hashes = Object.values(NAMED_RULES).map((ruleFiles) => hashDefinition({ ...check, ruleFiles }));
+  expect(new Set(hashes).size).toBe(hashes.length);
+  expect(hashes).toContain(hashDefinition({ ...check, ruleFiles: NAMED_RULES.tasks, doesNotProve: 'more' }));
+});
 
 test('no rule names a wording', () => {
   expect(RULE_FILES.filter((path) => path.includes('wording'))).toEqual([]);

@@ -1,4 +1,5 @@
 // A procedure that is known not to work must fail for the known reason.
+import { NAMED_RULES } from '../../../model/check-kinds.ts';
 import type { Check } from '../../../model/check.ts';
 import { observed } from '../../../model/observation.ts';
 import { DOES_NOT_PROVE, found } from './wording.ts';
@@ -13,6 +14,7 @@ export const attemptFailed = (
   expected: RegExp,
 ): Check => ({
   name: `fails: ${attempt.what}`,
+  ruleFiles: NAMED_RULES.attemptFailed,
   required: true,
   doesNotProve: DOES_NOT_PROVE.attemptFailed,
   covers: [],

@@ -8,6 +8,7 @@ import {
   type Objects,
 } from '../../../lab/swarm/inventory.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../model/check-kinds.ts';
 import type { AspectSeen, Check } from '../../../model/check.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { observed } from '../../../model/observation.ts';
@@ -42,6 +43,7 @@ export const inventoryMatches = (
   { kinds = COMPARED_KINDS, loses = [] }: InventoryOptions = {},
 ): Check => ({
   name: 'inventory matches',
+  ruleFiles: NAMED_RULES.inventory,
   required: true,
   doesNotProve: DOES_NOT_PROVE.inventory,
   covers: withoutLost(kinds, loses),

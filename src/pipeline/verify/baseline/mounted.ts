@@ -6,6 +6,7 @@ import { secretDigest } from '../../../support/sha256.ts';
 import { changesBetween, type ObjectChange } from '../../../lab/swarm/differences.ts';
 import type { Objects } from '../../../lab/swarm/inventory.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../model/check-kinds.ts';
 import type { AspectSeen, Check, Exclusion, Observation } from '../../../model/check.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { observed } from '../../../model/observation.ts';
@@ -111,6 +112,7 @@ export function compareMounted(baseline: Objects, now: Objects): Observation {
 /** Compares the secrets and configs inside one task of each service with `baseline`, byte by byte. */
 export const mountedFilesMatch = (swarm: Swarm, baseline: Objects): Check => ({
   name: 'mounted files match',
+  ruleFiles: NAMED_RULES.mountedFiles,
   required: true,
   doesNotProve: DOES_NOT_PROVE.mountedFiles,
   covers: ['secret values', 'configs'],

@@ -6,6 +6,7 @@ import { waitUntil } from '../../../support/poll.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../model/check-kinds.ts';
 import type { Check } from '../../../model/check.ts';
 import { observed, unproven } from '../../../model/observation.ts';
 import { DOES_NOT_PROVE, found } from './wording.ts';
@@ -21,6 +22,7 @@ const LONGEST_LINE = 80;
  */
 export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'): Check => ({
   name: 'routing mesh answers',
+  ruleFiles: NAMED_RULES.routingMesh,
   required: false,
   doesNotProve: DOES_NOT_PROVE.routingMesh,
   covers: ['routing mesh'],

@@ -4,6 +4,7 @@ import { reasonOf } from '../../../support/errors.ts';
 import { findMissingTasks } from '../../../lab/swarm/service/convergence.ts';
 import { readProgress } from '../../../lab/swarm/service/task-progress.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../model/check-kinds.ts';
 import type { Check } from '../../../model/check.ts';
 import { observed } from '../../../model/observation.ts';
 import { describeTasks, DOES_NOT_PROVE, found } from './wording.ts';
@@ -18,6 +19,7 @@ const CONVERGENCE_LIMIT = seconds(30);
  */
 export const tasksRunning = (swarm: Swarm): Check => ({
   name: 'tasks running',
+  ruleFiles: NAMED_RULES.tasks,
   required: true,
   doesNotProve: DOES_NOT_PROVE.tasks,
   covers: ['tasks'],

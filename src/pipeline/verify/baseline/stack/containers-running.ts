@@ -1,4 +1,5 @@
 // The check of `tasksRunning` for a project, whose containers no swarm knows.
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import { observed } from '../../../../model/observation.ts';
 import { seconds } from '../../../../support/clock.ts';
@@ -11,6 +12,7 @@ const LIMIT = seconds(30);
 
 export const containersRunning = (session: Session): Check => ({
   name: 'containers running',
+  ruleFiles: NAMED_RULES.containers,
   required: true,
   doesNotProve: DOES_NOT_PROVE.containers,
   covers: ['tasks'],

@@ -1,6 +1,7 @@
 // The inventory check for stacks and Compose projects that were deployed again instead of restored from swarm state.
 import { COMPARED_KINDS, compareInventories, withoutLost } from '../inventory.ts';
 import type { Aspect } from '../../../../model/aspect.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import { observed } from '../../../../model/observation.ts';
 import type { InventoryKind } from '../../../../lab/swarm/inventory.ts';
@@ -17,6 +18,7 @@ export function rebuiltInventoryMatches(
   const kinds = COMPARED_KINDS.filter((kind) => namesIn(before, kind).length > 0);
   return {
     name: 'inventory matches',
+    ruleFiles: NAMED_RULES.inventory,
     required: true,
     doesNotProve: DOES_NOT_PROVE.rebuiltInventory,
     covers: withoutLost(kinds, loses),

@@ -7,6 +7,7 @@ import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { AddressPool } from '../../../../lab/swarm/membership.ts';
 import { isInRange } from '../../../../lab/swarm/service/placement.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -18,6 +19,7 @@ import { DOES_NOT_PROVE, found } from './wording.ts';
  */
 export const newNetworksFromPool = (swarm: Swarm, pool: AddressPool): Check => ({
   name: 'new networks from pool',
+  ruleFiles: NAMED_RULES.addressPool,
   required: true,
   doesNotProve: DOES_NOT_PROVE.addressPool,
   covers: ['networks'],

@@ -1,4 +1,5 @@
 // Whether a restored swarm is the same one: its id, its root certificate and the ids of its nodes, and that no certificate is being rotated.
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -24,6 +25,7 @@ export async function readIdentity(swarm: Swarm): Promise<Objects> {
 /** Compares cluster id, root certificate and node ids: what joined earlier comes back only to the same swarm. */
 export const identityMatches = (swarm: Swarm, baseline: Objects): Check => ({
   name: 'identity matches',
+  ruleFiles: NAMED_RULES.identity,
   required: true,
   doesNotProve: DOES_NOT_PROVE.identity,
   covers: ['cluster identity'],
@@ -53,6 +55,7 @@ export const readRootCertificate = async (swarm: Swarm): Promise<string> =>
  */
 export const rootCertificateStable = (swarm: Swarm, expected: string): Check => ({
   name: 'root certificate stable',
+  ruleFiles: NAMED_RULES.identity,
   required: true,
   doesNotProve: DOES_NOT_PROVE.rootCertificate,
   covers: ['cluster identity'],

@@ -5,6 +5,7 @@ import { waitUntil } from '../../../../support/poll.ts';
 import { readNodeKey } from '../../../../lab/swarm/autolock.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -16,6 +17,7 @@ import { DOES_NOT_PROVE, found } from './wording.ts';
  */
 export const swarmLocked = (swarm: Swarm): Check => ({
   name: 'swarm locked',
+  ruleFiles: NAMED_RULES.locked,
   required: true,
   doesNotProve: DOES_NOT_PROVE.locked,
   covers: ['cluster identity'],

@@ -1,4 +1,5 @@
 // Where the nodes look for their managers.
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import { observed } from '../../../../model/observation.ts';
 import { hostOf, listLostNodes } from '../../../../lab/swarm/peers.ts';
@@ -11,6 +12,7 @@ import { DOES_NOT_PROVE, found } from './wording.ts';
  */
 export const managersAtTheirAddresses = (swarm: Swarm): Check => ({
   name: 'managers at their addresses',
+  ruleFiles: NAMED_RULES.managers,
   required: true,
   doesNotProve: DOES_NOT_PROVE.managerAddresses,
   covers: [],

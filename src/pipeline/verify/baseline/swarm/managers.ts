@@ -4,6 +4,7 @@ import type { Seconds } from '../../../../support/clock.ts';
 import { DrillError } from '../../../../support/errors.ts';
 import { editMember } from '../../../../lab/swarm/membership.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -15,6 +16,7 @@ import { describeLeaderLoss, DOES_NOT_PROVE, found } from './wording.ts';
  */
 export const managersReachable = (swarm: Swarm, expected: number): Check => ({
   name: 'managers reachable',
+  ruleFiles: NAMED_RULES.managers,
   required: true,
   doesNotProve: DOES_NOT_PROVE.managers,
   covers: ['nodes'],
@@ -50,6 +52,7 @@ export const managersReachable = (swarm: Swarm, expected: number): Check => ({
  */
 export const survivesLeaderLoss = (swarm: Swarm, limit?: Seconds): Check => ({
   name: 'survives leader loss',
+  ruleFiles: NAMED_RULES.managers,
   required: true,
   doesNotProve: DOES_NOT_PROVE.leaderLoss,
   covers: [],

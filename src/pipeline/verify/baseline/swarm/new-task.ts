@@ -1,4 +1,5 @@
 // Whether a restored swarm can still start tasks: those that ran on need neither a manager nor a secret of it.
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import { observed, unproven } from '../../../../model/observation.ts';
 import { seconds, type Seconds } from '../../../../support/clock.ts';
@@ -23,6 +24,7 @@ export const newTaskHasItsFiles = (
   limit?: Seconds,
 ): Check => ({
   name: 'new task has its files',
+  ruleFiles: NAMED_RULES.mountedFiles,
   required: true,
   doesNotProve: DOES_NOT_PROVE.newTask,
   covers: ['secret values', 'configs', 'tasks'],

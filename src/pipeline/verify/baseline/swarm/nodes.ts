@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { matchesVersion } from '../../../../support/engine-version.ts';
 import type { EngineVersion } from '../../../../lab/lab.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check, Observation } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -21,6 +22,7 @@ async function observeNodes(
 /** Compares the engine version that each node reports with `expected`. */
 export const nodesRunEngine = (swarm: Swarm, expected: EngineVersion): Check => ({
   name: 'nodes run engine',
+  ruleFiles: NAMED_RULES.nodes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.engine,
   covers: [],
@@ -39,6 +41,7 @@ export const nodesRunEngine = (swarm: Swarm, expected: EngineVersion): Check => 
  */
 export const nodesActive = (swarm: Swarm): Check => ({
   name: 'nodes active',
+  ruleFiles: NAMED_RULES.nodes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.nodesActive,
   covers: ['nodes'],
@@ -56,6 +59,7 @@ const CERTIFICATE = '/var/lib/docker/swarm/certificates/swarm-node.crt';
 /** Reads the certificate on the disk of every node, which its next start will use. */
 export const certificatesValid = (swarm: Swarm): Check => ({
   name: 'certificates valid',
+  ruleFiles: NAMED_RULES.nodes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.certificates,
   covers: [],

@@ -3,6 +3,7 @@ import { generateIdentity } from 'age-encryption';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../../../lab/engine/process.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check, Observation } from '../../../../model/check.ts';
 import { notChecked, observed } from '../../../../model/observation.ts';
 import { DrillError } from '../../../../support/errors.ts';
@@ -18,6 +19,7 @@ const SEARCH = readFileSync(join(import.meta.dirname, 'search.sh'), 'utf8');
  */
 export const vaultContentsEncrypted = (vault: Vault, canaries: readonly string[]): Check => ({
   name: 'vault contents encrypted at rest',
+  ruleFiles: NAMED_RULES.vaultEncryption,
   required: true,
   covers: [],
   doesNotProve: DOES_NOT_PROVE.encryption,

@@ -1,6 +1,7 @@
 // Whether services keep their data in volumes that have a name. What is elsewhere is gone when the task is replaced, and is in no backup.
 import { posix } from 'node:path';
 import type { LayerChange, ServiceSpec } from '../../../../lab/engine/api.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -41,6 +42,7 @@ const ROOT = ['0', '0'];
  */
 export const dataInVolumes = (swarm: Swarm, { ephemeral = EPHEMERAL }: DataInVolumesOptions = {}): Check => ({
   name: 'data in named volumes',
+  ruleFiles: NAMED_RULES.volumes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.dataInVolumes,
   covers: [],

@@ -1,4 +1,5 @@
 // The volumes of running services: which one is mounted where, and whether the service's own user may still read and write it.
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
@@ -63,6 +64,7 @@ async function countCopies({ nodes }: Swarm): Promise<ReadonlyMap<string, number
  */
 export const mountedVolumesMatch = (swarm: Swarm, baseline: MountedVolumes): Check => ({
   name: 'mounted volumes match',
+  ruleFiles: NAMED_RULES.volumes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.mountedVolumes,
   covers: ['volumes'],

@@ -1,5 +1,6 @@
 // Whether services with local volumes stay where their data is.
 import type { ServiceMount, ServiceSpec } from '../../../../lab/engine/api.ts';
+import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
 import { observed } from '../../../../model/observation.ts';
 import { eligibleNodes } from '../../../../lab/swarm/service/placement.ts';
@@ -14,6 +15,7 @@ import { DOES_NOT_PROVE, found, ON_ONLY_NODE } from './wording.ts';
  */
 export const volumesPinned = (swarm: Swarm): Check => ({
   name: 'volumes pinned to nodes',
+  ruleFiles: NAMED_RULES.volumes,
   required: true,
   doesNotProve: DOES_NOT_PROVE.pinned,
   covers: [],
