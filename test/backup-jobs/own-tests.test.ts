@@ -7,6 +7,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { MAIN } from '../support/program.ts';
+import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { codesOf } from '../support/findings.ts';
+import { describeFailure, withLastLine } from '../../src/pipeline/verify/checks/wording/own-tests.ts';
 
 const CUSTOMER = 'Zofia.Wrzesniewska@mail.example';
 const TOKEN = 'literal-tulip-token';
@@ -78,22 +81,20 @@ test('a suite may delete the restored data, because it was compared before', () 
 });
 
 test('a suite that would pass at the second attempt fails the drill', () => {
-  expect(reports.flaky.verdict).toBe('not-recovered');
-  expect(reports.flaky.reason).toMatch(/^your test suite .* failed \(exit code 1\).*$/);
+  expectVerdict(reports.flaky, 'not-recovered', { code: 'own-tests-failed', params: { exitCode: 1 } });
+  expect(reports.flaky.reason).not.toContain('\n');
   // Its last line of output is masked almost entirely, so none of it is shown.
-  expect(reports.flaky.checks.find(({ kind }) => kind === 'own-tests')?.detail).toMatch(
-    /\(exit code 1\); last line of output: …$/,
-  );
+  expect(suiteOf(reports.flaky)?.detail).toBe(withLastLine(describeFailure(1), '…'));
 });
 
 test('a suite that hangs times out, after the RTA was measured', () => {
-  expect(reports.hangs.reason).toMatch(/^your test suite .* timed out/);
+  expectVerdict(reports.hangs, 'not-recovered', { code: 'own-tests-timed-out' });
   expect(reports.hangs.actual.rtaSeconds).toBeGreaterThan(0);
 });
 
 test('a command that does not exist is not blamed on the backup', () => {
   expect(reports.mistyped.verdict).toBe('inconclusive');
-  expect(suiteOf(reports.mistyped)?.detail).toContain('could not start');
+  expect(codesOf(suiteOf(reports.mistyped))).toEqual(['own-tests-not-started']);
 });
 
 test('reports show fixtures, but neither production data nor a literal secret', () => {

@@ -8,6 +8,7 @@ import type { Report } from '../../src/pipeline/report/schema.ts';
 import { createJobProject } from '../support/job-project.ts';
 import { MAIN } from '../support/program.ts';
 import { SLOW_START, slowService, STARTS } from '../support/slow-service.ts';
+import { expectVerdict } from '../own-backup/support/verdict.ts';
 
 const { home, write } = await createJobProject();
 const web = { ...slowService, volumes: ['media:/media', 'backups:/backups'] };
@@ -39,9 +40,11 @@ test('recovers a slow service with a longer --rto than the file has', async () =
 });
 
 test('gives up a service that never listens when a shorter --rto than the file has is over', async () => {
-  expect(outcome(await drill('hangs', { compose, rto: '4h' }, '--rto', '80'))).toMatch(
-    /^not-recovered: .*nothing listens on web:8080, and the RTO of 1 min 20 s is over/,
-  );
+  expectVerdict(await drill('hangs', { compose, rto: '4h' }, '--rto', '80'), 'not-recovered', {
+    code: 'port-not-listening',
+    subject: 'web',
+    params: { port: 8080, passedDeadline: 'the RTO of 1 min 20 s' },
+  });
 });
 
 test('waits neither for a service that crashes, nor for one that needs it', async () => {

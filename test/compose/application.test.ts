@@ -10,6 +10,8 @@ import { daysAgo, Shop } from '../own-backup/support/shop.ts';
 import { MAIN } from '../support/program.ts';
 import { app, files, NOTE, project } from './support/application.ts';
 import { outcome, type Project, writeFiles, writeProject } from './support/projects.ts';
+import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { findingOf } from '../support/findings.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -72,6 +74,8 @@ const asStack = (name: string, { drill, backup }: Project): Project => ({
   drill: { ...drill, stack: { site: `../${name}/compose.yml` } },
 });
 
+const FAILING_PAGE = { port: 3000, status: 500, error: 'Error: the plugin is not compatible' };
+
 const PROJECTS = {
   loop: withTcp(project('ends')),
   ends: project('ends'),
@@ -111,9 +115,6 @@ describe('a first night', () => {
     });
   });
 
-  const findings = (name: keyof typeof PROJECTS): string[] =>
-    reports[name].checks.flatMap((check) => check.findings ?? []).map(({ is, text }) => `${is}: ${text}`);
-
   test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
     expect(outcome(reports.loop)).toMatch(
       /^not-recovered: .*the log of service "app" says "the database is of a newer version"/,
@@ -123,45 +124,65 @@ describe('a first night', () => {
   test.each(['ends', 'ends-in-swarm'] as const)(
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
-      expect(outcome(reports[name])).toBe(
-        'inconclusive: required check "services run" is unproven: service "app" does not run with the restored data, although it runs with empty volumes: the log of service "app" says "the database is of a newer version"',
-      );
+      const { text } = expectVerdict(reports[name], 'inconclusive', {
+        code: 'service-not-running',
+        subject: 'app',
+        params: {
+          worksOnEmptyVolumes: true,
+          error: 'the log of service "app" says "the database is of a newer version"',
+        },
+      });
+      expect(reports[name].reason).toBe(`required check "services run" is unproven: ${text}`);
     },
   );
 
   test('is inconclusive if a port opens only on empty volumes', () => {
-    expect(outcome(reports.hangs)).toMatch(
-      /^inconclusive: .*app:3000 stays closed after the restore, although it opens when the service starts with empty volumes/,
-    );
+    expectVerdict(reports.hangs, 'inconclusive', {
+      code: 'port-not-listening',
+      subject: 'app',
+      params: { port: 3000, worksOnEmptyVolumes: true },
+    });
   });
 
   test('is red if the newest rows of an SQLite file find no file', () => {
-    expect(outcome(reports.stale)).toMatch(
-      /^not-recovered: the newest 21 of 40 files referenced by column scan.path are missing/,
-    );
+    expectVerdict(reports.stale, 'not-recovered', {
+      code: 'newest-referenced-files-missing',
+      params: { column: 'scan.path', missingFiles: 21, referencedFiles: 40 },
+    });
   });
 
   test('is inconclusive if a folder has got no file for two months', () => {
-    expect(outcome(reports.unused)).toMatch(
-      /^inconclusive: .*media\/scans has had no new files .* on 28 of 28 days/,
-    );
+    expectVerdict(reports.unused, 'inconclusive', {
+      code: 'directory-gets-no-new-files',
+      params: { directory: 'media/scans', activeDays: 28, periodDays: 28 },
+    });
     expect(reports.unused.stored?.newestFiles).toMatchObject([{ of: 'media' }]);
   });
 
   test('is red for a repository without refs, and names an empty folder', () => {
-    expect(outcome(reports['no-refs'])).toMatch(
-      /^not-recovered: the only git repository in "media" is damaged, according to git fsck/,
-    );
-    expect(findings('no-refs')).toContain('remark: media has 1 empty folder at the top level: mods');
+    expectVerdict(reports['no-refs'], 'not-recovered', {
+      code: 'git-repositories-damaged',
+      subject: 'media',
+      params: { damaged: 1, read: 1 },
+    });
+    expect(findingOf(reports['no-refs'], 'top-directories-empty')).toMatchObject({
+      is: 'remark',
+      subject: 'media',
+      params: { directories: ['mods'], more: 0 },
+    });
   });
 
   test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {
-    expect(outcome(reports[name])).toMatch(
-      /^not-recovered: .*3 of 3 pictures in "media" are filled with null bytes/,
-    );
-    expect(findings(name)).toContain(
-      'doubt: the application fails with the restored data, although it works with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',
-    );
+    expectVerdict(reports[name], 'not-recovered', {
+      code: 'files-damaged',
+      subject: 'media',
+      params: { kind: 'picture', damaged: 3, read: 3, filledWithNulls: 3 },
+    });
+    expect(findingOf(reports[name], 'front-page-failing')).toMatchObject({
+      is: 'doubt',
+      subject: 'app',
+      params: { ...FAILING_PAGE, worksOnEmptyVolumes: true },
+    });
   });
 
   test('writes the name of no file', () => {
@@ -178,22 +199,26 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
     await program('run', drill, '--in-full', 'full.txt');
     return JSON.parse(await readFile(join(shop.path, 'reports/latest/nights/report.json'), 'utf8')) as Report;
   };
-  expect(outcome(await night('fails'))).toMatch(
-    /^inconclusive: .*returns status 500 for the page \/ \(the service logged: Error: the plugin is not compatible\)$/,
-  );
+  const first = await night('fails');
+  const doubt = expectVerdict(first, 'inconclusive', { code: 'front-page-failing', params: FAILING_PAGE });
+  expect(doubt.params['mayLack']).toBeUndefined();
+  expect(first.reason.slice(-doubt.text.length)).toBe(doubt.text);
   expect((await program('accept', drill, 'app:3000', '--because', 'needs single sign-on')).all).toContain(
     'accepted: app:3000',
   );
   const accepted = await night('fails');
   expect(accepted.verdict).toBe('recovered');
-  expect(adviseOn(accepted)).toMatch(
-    /^No check has failed, but a page fails: .*accepted: needs single sign-on/,
-  );
+  const remark = findingOf(accepted, 'front-page-failing');
+  expect(remark.params).toMatchObject({ acceptedBecause: 'needs single sign-on' });
+  expect(adviseOn(accepted)).toMatch(/^No check has failed, but a page fails: /);
+  expect(adviseOn(accepted)).toContain(remark.text);
   expect((await night('works')).verdict).toBe('recovered');
   const worse = await night('page');
-  expect(outcome(worse)).toMatch(
-    /^not-recovered: .*app:3000 has 1 link that fails with status 500 \(1 link tested\); the failing link worked in an earlier drill/,
-  );
+  expectVerdict(worse, 'not-recovered', {
+    code: 'page-links-failing',
+    subject: 'app',
+    params: { port: 3000, statuses: [500], failingLinks: 1, testedLinks: 1, newlyFailingLinks: 1 },
+  });
   expect(JSON.stringify(worse)).not.toContain('anna-hunter');
   expect(await readFile(join(shop.path, 'full.txt'), 'utf8')).toContain('app:3000/anna-hunter: status 500');
 });

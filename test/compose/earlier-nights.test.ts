@@ -5,8 +5,9 @@ import { dumpOfFullShop, ROLES } from '../own-backup/support/full-shop.ts';
 import { daysAgo, Shop } from '../own-backup/support/shop.ts';
 import { DrillRun } from '../support/drill-run.ts';
 import { VERDICT, watchDrill } from '../support/watched.ts';
-import { outcome, writeProject } from './support/projects.ts';
+import { writeProject } from './support/projects.ts';
 import { DATED_DUMPS } from './support/single-service.ts';
+import { expectVerdict } from '../own-backup/support/verdict.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -26,7 +27,11 @@ beforeAll(async () => {
 test('is red with the name of the table, and finds the last good backup', async () => {
   await using run = await DrillRun.start({}, drill);
   await run.program;
-  expect(outcome(await run.report('shop'))).toMatch(/^not-recovered: .*table order_items \(db\)/);
+  expectVerdict(await run.report('shop'), 'not-recovered', {
+    code: 'table-lost-rows',
+    subject: 'db',
+    params: { table: 'order_items' },
+  });
   await using search = await DrillRun.start({}, drill, '--last-good');
   const { stdout } = await search.program;
   expect(stdout).toMatch(new RegExp(`The last good backup of shop:\\n  db: .*${dayOf(2)}`));

@@ -15,6 +15,8 @@ import { MAIN, swarmDrill } from '../support/program.ts';
 import { KEPT, TOKENS } from './support/keep.ts';
 import { outcome, writeProject } from './support/projects.ts';
 import { needs } from '../support/needs.ts';
+import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { REPLIES } from '../../src/pipeline/verify/expect/wording/replies.ts';
 
 const writeDrills = (shop: Shop): Promise<string[]> =>
   Promise.all(Object.entries(KEPT).map(([name, project]) => writeProject(shop, name, project)));
@@ -89,9 +91,13 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
   });
 
   test('a wrong token is red, and no token is in what was written or printed', async () => {
-    expect(outcome(await run.report('wrong'))).toMatch(
-      /^not-recovered: .*asked with Authorization.*status 401/,
-    );
+    expectVerdict(await run.report('wrong'), 'not-recovered', {
+      code: 'expectation-not-met',
+      params: {
+        claim: expect.stringContaining('asked with Authorization'),
+        result: expect.stringContaining(REPLIES.status(401)),
+      },
+    });
     const folders = [run.reports, join(shop.path, 'drills')];
     const entries = await Promise.all(
       folders.map((one) => readdir(one, { recursive: true, withFileTypes: true })),

@@ -5,6 +5,7 @@ import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { outcome, writeProject } from './support/projects.ts';
 import { SHAPES } from './support/shapes.ts';
+import { expectVerdict } from '../own-backup/support/verdict.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -29,9 +30,10 @@ test.each(Object.keys(SHAPES))('%s: recovers', (name) => {
 test.each(Object.entries(SHAPES))(
   '%s: is red with the name of what is missing',
   (name, { lacking: [, reason] }) => {
-    const said = outcome(reports[`${name}-lacking`] as Report);
-    expect(said).toMatch(/^not-recovered: /);
-    expect(said).toMatch(reason);
+    const report = reports[`${name}-lacking`] as Report;
+    expect(outcome(report)).toMatch(/^not-recovered: /);
+    if (reason instanceof RegExp) expect(report.reason).toMatch(reason);
+    else expectVerdict(report, 'not-recovered', reason);
   },
 );
 

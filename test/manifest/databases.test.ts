@@ -6,6 +6,7 @@ import { Hoster, type NewMachine } from '../restore/support/machines.ts';
 import { DB, drillWith, layOut, rentWithImages, VOLUMES, webWith } from '../restore/support/small-project.ts';
 import { needs } from '../support/needs.ts';
 import { PSQL, until } from './support/production.ts';
+import { faultsOf, like } from '../own-backup/support/verdict.ts';
 
 /** It empties a table at each start. Its first start leaves the last row of each database in the WAL. */
 const APPLICATION = `import os, sqlite3, sys
@@ -95,15 +96,14 @@ cd /srv/shop; swarm-drill restore shop --yes`);
     expect(exitCode, said).toBe(1);
     const report = await machine.root.ok('cat /srv/shop/reports/restores/*-shop/report.json');
     const { checks } = JSON.parse(report) as { checks: CheckResult[] };
-    const losses = checks.find(({ name }) => name.startsWith('no database,'))?.differences.join('\n');
-    for (const lost of [
-      'the database wiki',
-      'view sales (db) is missing',
-      'keys in db0',
-      'media_notes',
-      'own_notes',
-      'letters',
-    ])
-      expect(losses).toContain(lost);
+    const losses = faultsOf(checks.find(({ name }) => name.startsWith('no database,')));
+    expect(losses).toContainEqual(
+      like({ code: 'production-database-missing', params: { database: 'wiki' } }),
+    );
+    expect(losses).toContainEqual(
+      like({ code: 'production-definition-missing', subject: 'db', params: { definition: 'view sales' } }),
+    );
+    for (const name of ['keys in db0', 'media_notes', 'own_notes', 'letters'])
+      expect(JSON.stringify(losses.map(({ subject, params }) => [subject, params]))).toContain(name);
   });
 });

@@ -1,7 +1,10 @@
 // Five projects of different shapes, each with a whole backup and an incomplete one.
 import { tmpdir } from 'node:os';
+import { expect } from 'vitest';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { dumpOfBlog, type Files, postgres, type Project, PYTHON, sqliteWith, WEB, web } from './projects.ts';
+import type { Expected } from '../../own-backup/support/verdict.ts';
+import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
 
 const PICTURES = { 'media/1.jpg': 'picture 1', 'media/2.jpg': 'picture 2' };
 const ORDERS = { sql: 'select count(*) from orders', 'at-least': 500 };
@@ -24,8 +27,8 @@ const MIGRATE = {
 };
 
 interface Shape extends Project {
-  /** A backup that lacks something, and what the reason has to say. */
-  readonly lacking: readonly [backup: Files, reason: RegExp];
+  /** A backup that lacks something, and what the reason has to name, or its finding. */
+  readonly lacking: readonly [backup: Files, reason: RegExp | Expected];
 }
 
 export const SHAPES: Readonly<Record<string, Shape>> = {
@@ -115,7 +118,16 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
     },
     backup: PICTURES,
     drill: { restore: { media: { files: '/media' } }, expect: [PICTURE] },
-    lacking: [{ 'media/2.jpg': 'picture 2' }, /:8080\/.*jpg.*got status 404/],
+    lacking: [
+      { 'media/2.jpg': 'picture 2' },
+      {
+        code: 'expectation-not-met',
+        params: {
+          claim: expect.stringMatching(/:8080\/.*jpg/),
+          result: expect.stringContaining(REPLIES.status(404)),
+        },
+      },
+    ],
   },
   sqlite: {
     files: {

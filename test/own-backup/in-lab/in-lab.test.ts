@@ -14,6 +14,8 @@ import { ownAddress, serveEngine, writesIn } from '../support/production.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
+import { findingOf } from '../../support/findings.ts';
+import { describeWorthless } from '../../../src/pipeline/verify/checks/wording/without-data.ts';
 
 /** Removes production's containers and old snapshots, as companions do, and notes how that ended. */
 const TRY = `
@@ -105,9 +107,11 @@ describe(
     });
 
     test('the checks of files name the mount that they skip, and its database service', () => {
-      expect(reports.borg.checks.find(({ kind }) => kind === 'files-whole')?.detail).toContain(
-        '"uploads" was skipped, because the database service "db" mounts it, so the drill treats it as the storage of that database',
-      );
+      const check = reports.borg.checks.find(({ kind }) => kind === 'files-whole');
+      expect(findingOf(check, 'no-application-files').params['skipped']).toContainEqual({
+        volume: 'uploads',
+        service: 'db',
+      });
     });
 
     test('a complete backup recovers, and the expectations that need no data are named', async () => {
@@ -117,7 +121,7 @@ describe(
       );
       expect(check?.result).toBe('pass');
       const worthless = check?.excluded.map(({ what }) => what);
-      expect(worthless).toContain('select 1: equal to 1 holds without any data');
+      expect(worthless).toContain(describeWorthless('select 1: equal to 1'));
       expect(worthless?.join()).not.toMatch(/orders|uploads/);
       expect(await readFile(join(shop.path, 'drills/companion.proof.json'), 'utf8')).toContain('select 1');
     });

@@ -6,6 +6,8 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
+import { expectVerdict } from '../support/verdict.ts';
+import { claimQuery } from '../../../src/pipeline/verify/expect/wording/claims.ts';
 
 describe('a drill is not recovered from', needs('restic'), () => {
   let shop: Shop;
@@ -39,22 +41,34 @@ describe('a drill is not recovered from', needs('restic'), () => {
   afterAll(() => shop[Symbol.asyncDispose]());
 
   test.for([
-    [
-      "a dump of last month in last night's snapshot",
-      'old-dump',
-      /^db: \S+\/old\/shop-1\.sql is 31 d old, but the RPO is 26 h/,
-    ],
-    ["last month's snapshot", 'old-snapshot', /^uploads: \S+\/_data is 31 d old, but the RPO is 26 h/],
-    ['a dump that ends too early', 'truncated', /^.*(ends too early|end of file).* \(service db\)$/],
-    [
-      'a dump without a table that the application needs',
-      'table',
-      /^failed expectation: the result of `select count\(\*\) from customers` in the service `db` should be at least 1; relation "customers" does not exist$/,
-    ],
-  ] as const)('%s', ([, name, reason]) => {
-    expect(reports[name]).toMatchObject({
-      verdict: 'not-recovered',
-      reason: expect.stringMatching(reason) as string,
+    ["a dump of last month in last night's snapshot", 'old-dump', 'db', /^\S+\/old\/shop-1\.sql$/],
+    ["last month's snapshot", 'old-snapshot', 'uploads', /^\S+\/_data$/],
+  ] as const)('%s', ([, name, subject, path]) => {
+    const { params } = expectVerdict(reports[name], 'not-recovered', {
+      code: 'backup-too-old',
+      subject,
+      params: { path: expect.stringMatching(path), rpoSeconds: 26 * 3600, isDatedByNewestFile: false },
     });
+    expect(Math.round(Number(params['ageSeconds']) / (24 * 3600))).toBe(31);
+  });
+
+  test('a dump that ends too early', () => {
+    expect(reports.truncated).toMatchObject({
+      verdict: 'not-recovered',
+      reason: expect.stringMatching(/^.*(ends too early|end of file).* \(service db\)$/) as string,
+    });
+  });
+
+  test('a dump without a table that the application needs', () => {
+    const claim = claimQuery(
+      'select count(*) from customers',
+      { service: 'db', database: undefined },
+      { 'at-least': 1 },
+    );
+    const { text } = expectVerdict(reports.table, 'not-recovered', {
+      code: 'expectation-not-answered',
+      params: { claim, error: 'relation "customers" does not exist' },
+    });
+    expect(reports.table.reason).toBe(text);
   });
 });

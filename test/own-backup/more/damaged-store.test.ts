@@ -3,12 +3,13 @@ import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Run } from '../../../src/pipeline/report/schema.ts';
+import type { Report, Run } from '../../../src/pipeline/report/schema.ts';
 import { MAIN, ROOT } from '../../support/program.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
+import { expectVerdict } from '../support/verdict.ts';
 
 async function flipByte(file: string): Promise<void> {
   const bytes = await readFile(file);
@@ -22,6 +23,7 @@ describe('a night after a store was damaged', needs('restic', 'borg'), () => {
   const undo = new AsyncDisposableStack();
   let first: Run;
   let second: Run;
+  let removed: Report;
 
   beforeAll(async () => {
     const shop = undo.use(await Shop.open());
@@ -58,6 +60,9 @@ describe('a night after a store was damaged', needs('restic', 'borg'), () => {
     for (const name of await snapshots('removed'))
       if (!older.includes(name)) await rm(join(shop.path, 'removed/snapshots', name));
     second = await runNight();
+    removed = JSON.parse(
+      await readFile(join(shop.path, 'reports/latest/removed/report.json'), 'utf8'),
+    ) as Report;
   });
   afterAll(() => undo.disposeAsync());
 
@@ -67,16 +72,21 @@ describe('a night after a store was damaged', needs('restic', 'borg'), () => {
       /^restic could not read the backup: load <snapshot\/(?:\w+>|…): invalid data returned \(restic repository /,
     ],
     ['borg', /integrity/i],
-    [
-      'removed',
-      /^the newest backup is missing: an earlier run restored snapshot \w{8} of .* UTC, but this run found only older backups \(/,
-    ],
   ] as const)('%s', ([name, reason]) => {
     const of = ({ drills }: Run) => drills.find((one) => one.name === name);
     expect(of(first), of(first)?.reason).toMatchObject({ verdict: 'recovered' });
     expect(of(second)).toMatchObject({
       verdict: 'not-recovered',
       reason: expect.stringMatching(reason) as string,
+    });
+  });
+
+  test('removed', () => {
+    const before = first.drills.find(({ name }) => name === 'removed');
+    expect(before, before?.reason).toMatchObject({ verdict: 'recovered' });
+    expectVerdict(removed, 'not-recovered', {
+      code: 'newest-backup-gone',
+      params: { backup: expect.stringMatching(/^snapshot \w{8} of .* UTC$/) },
     });
   });
 });

@@ -9,6 +9,7 @@ import { type Damage, dumpOfFullShop, ROLES } from '../support/full-shop.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
+import { type Expected, faultsOf, like } from '../support/verdict.ts';
 
 const PICTURES = 451;
 const uploads = 'srv/volumes/shop_uploads/_data';
@@ -17,7 +18,9 @@ interface Case {
   readonly dump?: Damage;
   readonly files?: (folder: string) => Promise<void>;
   /** What the drill says is missing. */
-  readonly finds: readonly RegExp[];
+  readonly finds: readonly Expected[];
+  /** Further objects of the database that it names as lost. */
+  readonly objects?: readonly string[];
 }
 
 const names = (folder: string): Promise<string[]> => readdir(join(folder, '2026'));
@@ -30,8 +33,8 @@ const CASES: Readonly<Record<string, Case>> = {
       for (const name of (await names(folder)).slice(51)) await rm(join(folder, '2026', name));
     },
     finds: [
-      /^table order_items \(db\): 0 rows on \S+, down from 5,997 on /,
-      /^folder 2026 \(uploads\): 51 files on \S+, down from 451 on /,
+      { code: 'table-lost-rows', subject: 'db', params: { table: 'order_items', now: 0, before: 5997 } },
+      { code: 'folder-lost-files', subject: 'uploads', params: { folder: '2026', now: 51, before: 451 } },
     ],
   },
   'it is the dump of staging, and the pictures are one level off': {
@@ -41,8 +44,8 @@ const CASES: Readonly<Record<string, Case>> = {
       for (const name of ['2025', '2026']) await rename(join(folder, name), join(folder, '_data', name));
     },
     finds: [
-      /^table orders \(db\): 150 rows on \S+, down from 1,999 on /,
-      /^folder 2026 \(uploads\): missing from the backup of /,
+      { code: 'table-lost-rows', subject: 'db', params: { table: 'orders', now: 150, before: 1999 } },
+      { code: 'folder-gone', subject: 'uploads', params: { folder: '2026' } },
     ],
   },
   'definitions are missing, and a few pictures are damaged': {
@@ -55,16 +58,13 @@ const CASES: Readonly<Record<string, Case>> = {
       for (const name of await names(folder)) await chown(join(folder, '2026', name), 0, 0);
     },
     finds: [
-      /reporting/,
-      /^view monthly \(db\) is gone/,
-      /^trigger audit of orders \(db\) is gone/,
-      /order_items_order_id_fkey/,
-      /customers_email_key/,
-      /orders_id_seq/,
-      /^empty files \(uploads\): 1 on \S+, up from 0 on /,
-      /^files that became smaller \(uploads\): 2 on \S+, up from 0 on /,
-      /^files of user and group 33:33 \(uploads\): /,
+      { code: 'definition-gone', subject: 'db', params: { definition: 'view monthly' } },
+      { code: 'definition-gone', subject: 'db', params: { definition: 'trigger audit of orders' } },
+      { code: 'more-flawed-files', subject: 'uploads', params: { flaw: 'empty files', now: 1, before: 0 } },
+      { code: 'files-became-smaller', subject: 'uploads', params: { now: 2, before: 0 } },
+      { code: 'fewer-files-of-owner', subject: 'uploads', params: { owner: '33:33' } },
     ],
+    objects: ['reporting', 'order_items_order_id_fkey', 'customers_email_key', 'orders_id_seq'],
   },
   // The control.
   'nothing is wrong': { finds: [] },
@@ -128,11 +128,12 @@ afterAll(() => undo.disposeAsync());
 test.for(Object.entries(CASES).map(([title, one], index) => [title, one, index] as const))(
   '%s',
   needs('restic'),
-  ([, { finds }, index]) => {
+  ([, { finds, objects = [] }, index]) => {
     const { checks, verdict } = reports[`night-${index}`] as Report;
     expect(verdict).toBe(finds.length === 0 ? 'recovered' : 'not-recovered');
-    const found = checks.filter(({ comparison }) => comparison).flatMap(({ differences }) => differences);
-    for (const one of finds) expect(found).toContainEqual(expect.stringMatching(one));
+    const found = checks.filter(({ comparison }) => comparison).flatMap(faultsOf);
+    for (const one of finds) expect(found).toContainEqual(like(one));
+    for (const name of objects) expect(JSON.stringify(found.map(({ params }) => params))).toContain(name);
     if (finds.length === 0) expect(found).toEqual([]);
   },
 );

@@ -6,6 +6,8 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
+import { expectVerdict } from '../support/verdict.ts';
+import { wholeOf } from '../../../src/model/finding.ts';
 
 /** Sets the database up with a table that the dump has, too, as images and mounted scripts do: with a server that only they can reach. */
 const FILL = `docker-entrypoint.sh true
@@ -72,10 +74,12 @@ describe('a drill', needs('restic'), () => {
   });
 
   test('with a service that crashes is not recovered, and begins with the last line of its log', () => {
-    expect(reports.crash).toMatchObject({
-      verdict: 'not-recovered',
-      reason: `service "web" is not ready: the log of service "web" says "KeyError: 'SHOP_KEY'"`,
+    const { text } = expectVerdict(reports.crash, 'not-recovered', {
+      code: 'expectation-service-not-ready',
+      subject: 'web',
+      params: { error: `the log of service "web" says "KeyError: 'SHOP_KEY'"` },
     });
+    expect(reports.crash.reason).toBe(text);
   });
 
   test('shows nothing of what a failed command printed, which may be a row', () => {
@@ -87,20 +91,17 @@ describe('a drill', needs('restic'), () => {
   });
 
   test('whose expectations all hold on empty volumes is inconclusive, and names each', () => {
-    expect(reports.worthless).toMatchObject({
-      verdict: 'inconclusive',
-      reason: expect.stringMatching(
-        /all 2 expectations also pass without any data, so nothing shows that the application can use the restored data\. What to do: Add .*sql: /,
-      ) as string,
+    const doubt = expectVerdict(reports.worthless, 'inconclusive', {
+      code: 'expectations-pass-without-data',
+      params: { expectations: 2, proposal: { line: expect.stringContaining('sql: ') } },
     });
+    expect(reports.worthless.reason).toContain(wholeOf(doubt));
   });
 
   test('that forgets a volume runs, names it, and is inconclusive', () => {
-    expect(reports.forgotten).toMatchObject({
-      verdict: 'inconclusive',
-      reason: expect.stringContaining(
-        'the drill has no restore target for uploads (used by service db)',
-      ) as string,
+    expectVerdict(reports.forgotten, 'inconclusive', {
+      code: 'restore-target-missing',
+      params: { targets: [{ name: 'uploads', services: ['db'] }] },
     });
   });
 
@@ -113,9 +114,6 @@ describe('a drill', needs('restic'), () => {
   });
 
   test('without expectations is inconclusive, and says what to add', () => {
-    expect(reports.nothing).toMatchObject({
-      verdict: 'inconclusive',
-      reason: expect.stringContaining('the drill has no expectation that tests') as string,
-    });
+    expectVerdict(reports.nothing, 'inconclusive', { code: 'drill-has-no-expectation' });
   });
 });

@@ -11,6 +11,9 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
+import { type Expected, expectVerdict } from '../support/verdict.ts';
+import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
+import { wholeOf } from '../../../src/model/finding.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1';
 const idle = { image: IMAGE, command: ['sleep', 'infinity'] };
@@ -73,29 +76,39 @@ describe('a database', () => {
 
   test.for<[string, string, RegExp]>([
     ['comes back beside another one of its server', 'whole', /^recovered/],
-    [
-      'that no restore target covers is named',
-      'one',
-      /^inconclusive: .*no restore target covers the dump of the database wiki/,
-    ],
-    [
-      'of a replica that has stopped is too old',
-      'stale',
-      /^not-recovered: .*got a time 21 d older than the backup/,
-    ],
-    [
-      'lets nobody in whose password was left out',
-      'passwords',
-      /^not-recovered: the service web cannot sign in with the database account "web": .*password.*1 more/,
-    ],
-    [
-      'lets nobody in whose role is not restored',
-      'account',
-      /^not-recovered: the service web cannot sign in with the database account "web": no such account/,
-    ],
     ['whose dump has only rows says so', 'rows', /^not-recovered: the dump has only rows/],
   ])('%s', ([, name, expected]) => {
     expect(outcome(reports[name] as Report)).toMatch(expected);
+  });
+
+  test('that no restore target covers is named', () => {
+    const { params } = expectVerdict(reports['one'] as Report, 'inconclusive', {
+      code: 'backup-data-unused',
+    });
+    expect(params['unused']).toContainEqual(expect.objectContaining({ isDump: true, database: 'wiki' }));
+  });
+
+  test('of a replica that has stopped is too old', () => {
+    expectVerdict(reports['stale'] as Report, 'not-recovered', {
+      code: 'expectation-not-met',
+      params: { result: expect.stringContaining(REPLIES.time(21 * 24 * 3600)) },
+    });
+  });
+
+  const lockedOut = (why: string): Expected => ({
+    code: 'database-has-flaw',
+    params: {
+      flaw: expect.stringMatching(`^the service web cannot sign in with the database account "web": ${why}`),
+    },
+  });
+
+  test('lets nobody in whose password was left out', () => {
+    expectVerdict(reports['passwords'] as Report, 'not-recovered', lockedOut('.*password'));
+    expect(reports['passwords']?.reason).toContain('1 more');
+  });
+
+  test('lets nobody in whose role is not restored', () => {
+    expectVerdict(reports['account'] as Report, 'not-recovered', lockedOut('no such account'));
   });
 });
 
@@ -142,31 +155,40 @@ describe('files', needs('root'), () => {
     });
   });
 
-  test.for<[string, string, RegExp]>([
-    ["of the service's user can be used", 'own', /^recovered/],
-    [
-      'of root are not proven',
-      'root',
-      /^inconclusive: .*web runs as 1000:1000, and cannot write to any file.*read-only: true/,
-    ],
-    ['of root are fine if the service only reads them', 'read', /^recovered/],
-    [
-      'of root with a database among them are of no use',
-      'sqlite',
-      /^not-recovered: service web runs as 1000:1000/,
-    ],
+  test.for([
+    ["of the service's user can be used", 'own'],
+    ['of root are fine if the service only reads them', 'read'],
+  ] as const)('%s', ([, name]) => {
+    expect(outcome(reports[name] as Report)).toMatch(/^recovered/);
+  });
+
+  const unwritable = (mustWrite: boolean): Expected => ({
+    code: 'service-cannot-write-files',
+    params: { service: 'web', user: '1000:1000', mustWrite },
+  });
+
+  test('of root are not proven', () => {
+    const doubt = expectVerdict(reports['root'] as Report, 'inconclusive', unwritable(false));
+    expect(doubt.advice).toBeDefined();
+    expect(reports['root']?.reason).toContain(wholeOf(doubt));
+  });
+
+  test.for<[string, string, Report['verdict'], Expected]>([
+    ['of root with a database among them are of no use', 'sqlite', 'not-recovered', unwritable(true)],
     [
       'with an empty directory are not proven',
       'empty',
-      /^inconclusive: .*uploads\/media is empty after the restore/,
+      'inconclusive',
+      { code: 'restored-volume-empty', subject: 'uploads/media' },
     ],
     [
       'that are links to another disk are not proven',
       'links',
-      /^inconclusive: .*uploads has 1 symlink to data outside the restored directory/,
+      'inconclusive',
+      { code: 'symlink-data-not-restored', subject: 'uploads', params: { symlinks: 1 } },
     ],
-  ])('%s', ([, name, expected]) => {
-    expect(outcome(reports[name] as Report)).toMatch(expected);
+  ])('%s', ([, name, verdict, finding]) => {
+    expectVerdict(reports[name] as Report, verdict, finding);
   });
 
   test('of a global service are proven for one node', () => {

@@ -11,6 +11,7 @@ import { writeManifestOf } from '../../support/manifest-of.ts';
 import { needs } from '../../support/needs.ts';
 import { MAIN } from '../../support/program.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { faultsOf, like } from '../support/verdict.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1';
 const DECLARED = ['uploads', 'themes', 'archive', 'cache'];
@@ -85,25 +86,27 @@ test(
     const compared = checks.filter(({ kind }) => kind === 'matches-production');
     expect(
       Object.fromEntries(
-        compared.map(({ subject, differences, result }) => [
-          subject,
-          result === 'fail' ? differences : result,
-        ]),
+        compared.map((check) => [check.subject, check.result === 'fail' ? faultsOf(check) : check.result]),
       ),
     ).toEqual({
       manifest: 'pass',
       archive: 'pass',
       uploads: [
-        'the key or secret file uploads/signing.key is missing: production had it',
-        expect.stringMatching(/^uploads\/customers\/… is damaged: the hash/),
+        like({ code: 'production-secret-file-missing', params: { path: 'uploads/signing.key' } }),
+        like({
+          code: 'file-hash-differs-from-production',
+          params: { path: 'uploads/customers/…', files: 1 },
+        }),
       ],
       themes: [
-        expect.stringMatching(/^the directory themes\/customers\/… is missing: production had 4 files/),
+        like({ code: 'production-directory-missing', params: { path: 'themes/customers/…', files: 4 } }),
       ],
       shop_plugins: [
-        expect.stringMatching(
-          /^the volume shop_plugins is not restored, .* do not define it\. Production had .*What to do: Add it to the compose files/,
-        ),
+        like({
+          code: 'production-mount-not-defined',
+          subject: 'shop_plugins',
+          params: { isBindMount: false },
+        }),
       ],
     });
     const published =

@@ -11,6 +11,7 @@ import { writeManifestOf } from '../../support/manifest-of.ts';
 import { needs } from '../../support/needs.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { expectVerdict } from '../support/verdict.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1';
 const VOLUMES = ['uploads', 'themes'];
@@ -175,10 +176,7 @@ describe('a manifest', needs('root', 'restic'), () => {
   );
 
   test('without it, a drill whose expectation is not filled in runs, and is inconclusive', () => {
-    expect(reports['unasked-without']).toMatchObject({
-      verdict: 'inconclusive',
-      reason: expect.stringContaining('the drill has no expectation'),
-    });
+    expectVerdict(reports['unasked-without'] as Report, 'inconclusive', { code: 'drill-has-no-expectation' });
   });
 
   test('a TypeScript drill restores a volume that was empty in production', () => {
@@ -192,8 +190,10 @@ describe('a manifest', needs('root', 'restic'), () => {
   test.for(['runbook-lacking', 'nodes-lacking', 'typed-lacking', 'unasked-lacking'])(
     '%s lacks a directory',
     (name) => {
-      expect(reports[name]?.verdict, reports[name]?.reason).toBe('not-recovered');
-      expect(reports[name]?.reason).toContain('the directory themes/dark is missing: production had 4 files');
+      expectVerdict(reports[name] as Report, 'not-recovered', {
+        code: 'production-directory-missing',
+        params: { path: 'themes/dark', files: 4 },
+      });
     },
   );
 

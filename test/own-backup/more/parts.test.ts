@@ -10,6 +10,7 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { ROOT } from '../../support/program.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { expectVerdict } from '../support/verdict.ts';
 
 const IMAGE = 'registry.example.com/shop/photos:1';
 const web = {
@@ -91,9 +92,10 @@ test('the first night restores a third, counts all files, and names what never w
 
 test('an answer that may need an absent file proves nothing, and says so', async () => {
   await writeDrill({ expect: [PAGE, { http: ':8080/2024/1.jpg' }] });
-  expect(resultOf(await night())).toMatch(
-    /^inconclusive: .*404.*a file outside that part\. .* under `always`/,
-  );
+  expectVerdict(await night(), 'inconclusive', {
+    code: 'expectation-may-need-other-part',
+    params: { result: expect.stringContaining('404') },
+  });
   await writeDrill();
 });
 

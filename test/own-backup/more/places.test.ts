@@ -9,6 +9,7 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
+import { findingOf } from '../../support/findings.ts';
 
 describe('a drill', needs('restic', 'sqlite3'), () => {
   let shop: Shop;
@@ -83,9 +84,10 @@ describe('a drill', needs('restic', 'sqlite3'), () => {
     const { verdict, reason, checks } = reports.forgotten;
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: expect.stringContaining(
-        'there is no restore target for ./conf (used by service settings)',
-      ) as string,
+      reason: expect.stringContaining('there is no restore target for ./conf') as string,
+    });
+    expect(findingOf(reports.forgotten, 'restore-target-missing').params).toMatchObject({
+      targets: [{ name: './conf', services: ['settings'] }],
     });
     expect(checks.find(({ name }) => name.startsWith('select count'))).toMatchObject({ result: 'pass' });
     expect(checks.filter(({ result }) => result === 'fail')).toEqual([]);

@@ -9,6 +9,10 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
+import { expectVerdict } from '../support/verdict.ts';
+import { findingOf } from '../../support/findings.ts';
+import { wholeOf } from '../../../src/model/finding.ts';
+import { claimCount, claimFiles } from '../../../src/pipeline/verify/expect/wording/claims.ts';
 
 const KEYS = 'valkey/valkey:8';
 const WEB = 'registry.example.com/shop/web:1';
@@ -100,35 +104,37 @@ beforeAll(async () => {
 afterAll(() => shop[Symbol.asyncDispose]());
 
 test('a service that ignores its restored files is not green, and the reason has a line that asks it', () => {
-  expect(reports.ignored).toMatchObject({
-    verdict: 'inconclusive',
-    reason: expect.stringMatching(
-      /nothing shows that the application can use the restored data, because expectation "the number of files that match keys\/\*\.rdb should be at least 1" checks only .* - \{ count: "\*", in: keys, /,
-    ) as string,
+  const doubt = expectVerdict(reports.ignored, 'inconclusive', {
+    code: 'expectations-check-only-files',
+    params: {
+      expectations: [
+        { claim: claimFiles('keys/*.rdb', { 'at-least': 1 }, undefined), passesWithoutData: false },
+      ],
+      proposal: { line: expect.stringContaining('- { count: "*", in: keys, ') },
+    },
   });
+  expect(reports.ignored.reason).toContain(wholeOf(doubt));
 });
 
 test('that line shows that the service has none of its data', () => {
-  expect(reports.asked).toMatchObject({
-    verdict: 'not-recovered',
-    reason: 'failed expectation: the number of keys in the service `keys` should be at least 1; got 0',
+  const claim = claimCount({ service: 'keys', pattern: '*', unit: 'keys', bounds: { 'at-least': 1 } });
+  const { text } = expectVerdict(reports.asked, 'not-recovered', {
+    code: 'expectation-not-met',
+    params: { claim, result: '0' },
   });
+  expect(reports.asked.reason).toBe(text);
 });
 
 test('beside another proof, a service that nothing asked is named in the report and on its page', () => {
   expect(reports.silent).toMatchObject({ verdict: 'recovered' });
-  const named = reports.silent.checks
-    .filter(({ result }) => result === 'unproven')
-    .map(({ detail }) => detail);
-  expect(named).toContainEqual(
-    expect.stringContaining('no expectation checks that the service keys can read its data'),
-  );
-  expect(page).toContain('no expectation checks that the service keys can read its data');
+  const doubt = findingOf(reports.silent, 'service-has-no-expectation');
+  expect(doubt).toMatchObject({ is: 'doubt', params: { services: ['keys'] } });
+  expect(page).toContain(doubt.text);
 });
 
 test('answers that need no data prove nothing', () => {
-  expect(reports.worthless).toMatchObject({
-    verdict: 'inconclusive',
-    reason: expect.stringContaining('all 7 expectations also pass without any data') as string,
+  expectVerdict(reports.worthless, 'inconclusive', {
+    code: 'expectations-pass-without-data',
+    params: { expectations: 7 },
   });
 });

@@ -11,6 +11,10 @@ import { sha256 } from '../../../src/support/sha256.ts';
 import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
+import { expectVerdict } from '../support/verdict.ts';
+import { findingOf } from '../../support/findings.ts';
+import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
+import { describeWorthless } from '../../../src/pipeline/verify/checks/wording/without-data.ts';
 
 const IMAGE = 'registry.example.com/shop/pages:1';
 /** Only the runbook starts it. */
@@ -316,9 +320,7 @@ test('what an empty server answers, too, is no proof', () => {
   const check = reports.script.checks.find(
     ({ name }) => name === 'the expectations depend on the restored data',
   );
-  expect(check?.excluded.map(({ what }) => what)).toEqual([
-    ':8080 accepts connections holds without any data',
-  ]);
+  expect(check?.excluded.map(({ what }) => what)).toEqual([describeWorthless(':8080 accepts connections')]);
 });
 
 test('the six steps of a page run in one shell', () => {
@@ -333,10 +335,16 @@ test('the six steps of a page run in one shell', () => {
 });
 
 test('a line that fails while the script goes on is the reason, with what the tool says', () => {
-  expect(reports.careless).toMatchObject({ verdict: 'not-recovered' });
-  expect(reports.careless.reason).toMatch(
-    /line 10: `docker run .* exited with code 2: .*page\.tar: Cannot open.*\. The runbook continued/,
-  );
+  expectVerdict(reports.careless, 'not-recovered', {
+    code: 'runbook-command-failed',
+    params: {
+      line: 10,
+      command: expect.stringMatching(/^docker run /),
+      exitCode: 2,
+      error: expect.stringContaining('page.tar: Cannot open'),
+      continued: true,
+    },
+  });
 });
 
 test('nothing that the drills wrote has a password or a row', () => {
@@ -365,14 +373,20 @@ test('a line that never ends is named, with the service that it waits for', () =
 });
 
 test('a runbook that works only the second time is not recovered, with that remark', () => {
-  expect(reports.second).toMatchObject({ verdict: 'not-recovered' });
-  expect(reports.second.reason).toMatch(
-    /line 6: `cat \/srv\/new\/node` exited with code 1: .*; the drill ran the runbook a second time, and then no line failed/,
-  );
+  expectVerdict(reports.second, 'not-recovered', {
+    code: 'runbook-command-failed',
+    params: { line: 6, command: 'cat /srv/new/node', exitCode: 1, error: expect.any(String) },
+  });
+  expect(reports.second.reason).toContain(findingOf(reports.second, 'runbook-works-on-second-run').text);
 });
 
 test('no exit code makes up for data that is missing', () => {
-  expect(reports.empty).toMatchObject({ verdict: 'not-recovered' });
+  expectVerdict(reports.empty, 'not-recovered', {
+    code: 'expectation-not-met',
+    params: {
+      claim: expect.stringMatching(/:8080\/ .*200/),
+      result: expect.stringContaining(REPLIES.pageLacksText(200)),
+    },
+  });
   expect(reports.empty.runbooks?.[0]).toMatchObject({ exitCode: 0 });
-  expect(reports.empty.reason).toMatch(/:8080\/ should have status 200.*does not contain the expected text/);
 });

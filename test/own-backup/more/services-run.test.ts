@@ -11,6 +11,8 @@ import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
+import { expectVerdict } from '../support/verdict.ts';
+import { found } from '../../../src/pipeline/verify/application/services/wording.ts';
 
 const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());
@@ -50,8 +52,11 @@ test('has to run as it did before', needs('restic'), async () => {
     env: { NO_COLOR: '1' },
   });
   const text = await readFile(join(run.reports, 'latest/shop/report.json'), 'utf8');
-  expect(JSON.parse(text) as Report).toMatchObject({ verdict: 'not-recovered' });
-  expect(stdout).toContain(
-    'service "web" ran in an earlier drill, but does not run now: the log of service "web" says "the license is damaged"',
-  );
+  expectVerdict(JSON.parse(text) as Report, 'not-recovered', {
+    code: 'service-not-running',
+    subject: 'web',
+    params: { workedBefore: true },
+  });
+  const error = 'the log of service "web" says "the license is damaged"';
+  expect(stdout).toContain(found('service-not-running', { subject: 'web', error, workedBefore: true }).text);
 });

@@ -8,6 +8,7 @@ import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
+import { expectVerdict } from '../support/verdict.ts';
 
 const COUNT = `import sqlite3
 print(sqlite3.connect("/data/notes.sqlite").execute("SELECT count(*) FROM notes").fetchone()[0])`;
@@ -38,7 +39,11 @@ test('rows that all backups of the week had are missed in the first drill', need
     expect: [{ files: 'notes/notes.sqlite', 'at-least': 1 }],
   });
   const reports = await runDrills({ notes: drill });
-  expect(reports.notes.reason).toMatch(/^table notes \(notes\): 100 rows on \S+, down from 149 on /);
+  expectVerdict(reports.notes, 'not-recovered', {
+    code: 'table-lost-rows',
+    subject: 'notes',
+    params: { table: 'notes', now: 100, before: 149 },
+  });
 });
 
 test(

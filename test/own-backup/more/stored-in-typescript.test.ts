@@ -11,6 +11,8 @@ import { runDrills } from '../support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
+import { reasonsOf } from '../../support/findings.ts';
+import { like } from '../support/verdict.ts';
 
 /** @param dumps folder of the dump that is restored; that of `seed` is complete, as are its uploads */
 const loseWorker = (dumps: string, uploads: string): string => `
@@ -191,8 +193,8 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
   test('the run on empty volumes keeps the data that has survived', () => {
     const { checks, reason } = reports.surviving;
     const answers = checks.find(({ kind }) => kind === 'application-answers');
-    expect(answers?.detail ?? reason).toContain(
-      'the application fails with the restored data, although it works with empty volumes',
+    expect(reasonsOf(answers), reason).toContainEqual(
+      like({ code: 'front-page-failing', params: { worksOnEmptyVolumes: true } }),
     );
   });
 

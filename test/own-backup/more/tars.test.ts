@@ -8,6 +8,8 @@ import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { expectVerdict } from '../support/verdict.ts';
+import { wholeOf } from '../../../src/model/finding.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1.4';
 const STACK = {
@@ -54,19 +56,20 @@ beforeAll(async () => {
 afterAll(() => shop[Symbol.asyncDispose]());
 
 test('on the first night, the tars before show that most pictures are gone', () => {
-  expect(reports.lost).toMatchObject({
-    verdict: 'not-recovered',
-    reason: expect.stringMatching(/^folder uploads \(uploads\): 2 files on .*, down from 30 on /) as string,
+  expectVerdict(reports.lost, 'not-recovered', {
+    code: 'folder-lost-files',
+    subject: 'uploads',
+    params: { folder: 'uploads', now: 2, before: 30 },
   });
 });
 
 test('a tar with a folder of the name of the volume: the author of the drill has to say where its files belong', () => {
-  expect(reports.open).toMatchObject({
-    verdict: 'inconclusive',
-    reason: expect.stringMatching(
-      /restored files of uploads .* the directory `uploads\/`, the restore is correct\. .* `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`\. .* too deep\. Fix it with `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`/,
-    ) as string,
+  const doubt = expectVerdict(reports.open, 'inconclusive', {
+    code: 'archive-possibly-nested',
+    subject: 'uploads',
+    params: { archive: '/shop-*/uploads.tar.gz', directory: 'uploads' },
   });
+  expect(reports.open.reason).toContain(wholeOf(doubt));
 });
 
 test('a folder of the tar is restored into the volume, and compared with the night before', () => {

@@ -285,11 +285,11 @@ describe('a drill', needs('etcd'), () => {
     const counted = reports.stores.checks.filter(({ name }) =>
       name.endsWith('the restored database contains data'),
     );
-    expect(counted.map(({ detail }) => detail)).toEqual([
-      '100 keys',
-      '51 entries',
-      '1 queues',
-      expect.stringMatching(/^the data that was restored to "[\w-]+" could not be counted/) as string,
+    expect(counted).toMatchObject([
+      { detail: '100 keys' },
+      { detail: '51 entries' },
+      { detail: '1 queues' },
+      { reasons: [{ code: 'data-store-not-counted' }] },
     ]);
   });
 
@@ -299,7 +299,7 @@ describe('a drill', needs('etcd'), () => {
     );
     expect(compared).toMatchObject({
       result: 'unproven',
-      detail: expect.stringContaining('only the size was compared') as string,
+      reasons: [{ code: 'only-size-compared' }],
     });
   });
 

@@ -6,6 +6,7 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { needs } from '../../support/needs.ts';
 import {
+  checkOf,
   dailyRows,
   DATABASE,
   dumpOf,
@@ -16,6 +17,7 @@ import {
   serverRecord,
 } from '../support/recorded-shop.ts';
 import { daysAgo } from '../support/shop.ts';
+import { reasonsOf } from '../../support/findings.ts';
 
 const media = dailyRows(60, (index) => sha256(`${index}`).slice(0, 24).replaceAll(/\d/g, 'X'));
 const mediaFiles = media.map(({ name, at }) => ({ name: name.replace(/(..)(..)/, '$1/$2/'), at }));
@@ -55,6 +57,12 @@ describe('an incomplete backup with a manifest', needs('root'), () => {
   });
   afterAll(() => project.shop[Symbol.asyncDispose]());
 
+  /** Returns the result of a check with its first finding. */
+  function firstOf(kind: string) {
+    const check = checkOf(report, kind);
+    return { result: check.result, ...reasonsOf(check)[0] };
+  }
+
   test('is not recovered', () => {
     expect(report.verdict, report.reason).toBe('not-recovered');
   });
@@ -70,24 +78,41 @@ describe('an incomplete backup with a manifest', needs('root'), () => {
   });
 
   test('names the column whose ids of letters have no files', () => {
-    expect(outcomeOf(report, 'rows-find-files')).toMatch(
-      /^fail: the newest 21 of 60 files referenced by column media\.name/,
-    );
+    expect(firstOf('rows-find-files')).toMatchObject({
+      result: 'fail',
+      code: 'newest-referenced-files-missing',
+      params: { column: 'media.name', missingFiles: 21, referencedFiles: 60 },
+    });
   });
 
   test('advises the database that the application has created', () => {
-    expect(outcomeOf(report, 'no-new-database')).toMatch(/^unproven: .*`database: shop_production`/);
+    expect(firstOf('no-new-database')).toMatchObject({
+      result: 'unproven',
+      params: { database: DATABASE },
+      advice: expect.any(Array),
+    });
   });
 
   test('does not excuse an empty or stale directory that has files in production', () => {
-    expect(outcomeOf(report, 'places-have-data')).toMatch(/^unproven: notes\/media/);
-    expect(outcomeOf(report, 'folders-in-use')).toMatch(
-      /^unproven: the directory store has had no new files/,
-    );
+    expect(firstOf('places-have-data')).toMatchObject({
+      result: 'unproven',
+      code: 'restored-volume-empty',
+      subject: 'notes/media',
+    });
+    expect(firstOf('folders-in-use')).toMatchObject({
+      result: 'unproven',
+      code: 'directory-gets-no-new-files',
+      params: { directory: 'store' },
+    });
   });
 
   test('fails for a damaged page beside a partial search index, although production has the same file', () => {
     expect(outcomeOf(report, 'matches-production', 'search')).toMatch(/^pass/);
-    expect(outcomeOf(report, 'files-whole')).toMatch(/^fail: the only SQLite database in "search/);
+    expect(firstOf('files-whole')).toMatchObject({
+      result: 'fail',
+      code: 'sqlite-files-damaged',
+      subject: expect.stringMatching(/^search/),
+      params: { damaged: 1, read: 1 },
+    });
   });
 });

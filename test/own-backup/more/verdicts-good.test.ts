@@ -11,6 +11,7 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { needs } from '../../support/needs.ts';
 import {
+  checkOf,
   dailyRows,
   DATABASE,
   dumpOf,
@@ -22,6 +23,8 @@ import {
   type Tables,
 } from '../support/recorded-shop.ts';
 import { daysAgo } from '../support/shop.ts';
+import { expectVerdict, like } from '../support/verdict.ts';
+import { codesOf, findingOf, reasonsOf } from '../../support/findings.ts';
 
 const everyOtherDay = (length: number, prefix: string) =>
   dailyRows(2 * length, (index) => `${prefix}-${index}.txt`).filter((_, index) => index % 2 === 1);
@@ -116,9 +119,10 @@ describe('a good backup with a manifest', needs('root'), () => {
   });
 
   test('warns of blocks, and of a partial search index in a volume and in a dump', () => {
-    expect(outcomeOf(first, 'files-whole')).toMatch(
-      /^pass: .*3 files that may look truncated.*full-text index/,
-    );
+    const files = checkOf(first, 'files-whole');
+    expect(files.result).toBe('pass');
+    expect(findingOf(files, 'files-may-be-chunks').params).toMatchObject({ files: 3 });
+    expect(codesOf(files)).toContain('sqlite-full-text-index-stale');
     expect(outcomeOf(first, 'dump-without-warning', 'web')).toMatch(/^unproven: a full-text index/);
   });
 
@@ -132,13 +136,16 @@ describe('a good backup with a manifest', needs('root'), () => {
     ['an empty directory', 'places-have-data', undefined],
     ['a database without rows', 'dump-loaded', 'queue'],
   ] as const)('only remarks on %s, as in production', ([, kind, subject]) => {
-    expect(outcomeOf(first, kind, subject)).toMatch(/^pass: .*the same in production/);
+    const check = checkOf(first, kind, subject);
+    expect(check.result, check.detail).toBe('pass');
+    expect(reasonsOf(check)).toContainEqual(like({ is: 'remark', params: { isAsInProduction: true } }));
   });
 
   test('is not recovered once the repository has lost its older backups', async () => {
     await project.restic('forget', '--keep-last', '1');
-    const { verdict, reason } = await project.drill(fields);
-    expect(verdict, reason).toBe('not-recovered');
-    expect(reason).toMatch(/6 disappeared/);
+    expectVerdict(await project.drill(fields), 'not-recovered', {
+      code: 'older-backups-gone',
+      params: { because: expect.stringMatching(/\b6\b/) },
+    });
   });
 });

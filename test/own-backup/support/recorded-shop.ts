@@ -12,6 +12,7 @@ import { MAIN } from '../../support/program.ts';
 import { dumpEnd, dumpHead } from './dump.ts';
 import { migratingService } from './migrating-service.ts';
 import { COMPOSE, daysAgo, Shop } from './shop.ts';
+import type { CheckResult } from '../../../src/model/check.ts';
 
 /** The application's database. The server's image creates another one, `shop`. */
 export const DATABASE = 'shop_production';
@@ -120,11 +121,15 @@ export async function openRecordedShop(volumes: readonly string[], servers: read
 
 export type RecordedShop = Awaited<ReturnType<typeof openRecordedShop>>;
 
-/** Returns the result of a check, followed by all that it says. */
-export function outcomeOf({ checks, reason }: Report, kind: string, subject?: string): string {
+export function checkOf({ checks, reason }: Report, kind: string, subject?: string): CheckResult {
   const check = checks.find((one) => one.kind === kind && one.subject === subject);
   if (!check) throw new Error(`the drill has no such check, and ended with: ${reason}`);
-  const { result, detail, findings = [], comparison } = check;
+  return check;
+}
+
+/** Returns the result of a check, followed by all that it says. */
+export function outcomeOf(report: Report, kind: string, subject?: string): string {
+  const { result, detail, findings = [], comparison } = checkOf(report, kind, subject);
   const changes = comparison?.changes.map(({ text }) => text) ?? [];
   return `${result}: ${[detail, ...findings.map(({ text }) => text), ...changes].join('; ')}`;
 }

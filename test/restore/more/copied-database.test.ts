@@ -1,4 +1,5 @@
 // A database that comes back as its own files, and so starts with the other services: the checks of the data judge it as a drill does.
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,6 +16,8 @@ import {
   startOver,
   writeShop,
 } from '../support/shop.ts';
+import { expectVerdict } from '../../own-backup/support/verdict.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 
 const COPIED = { ...DRILL.restore, db: { files: '/srv/db' } };
 
@@ -101,7 +104,12 @@ test('and so does the drill of a stack', async () => {
     all: true,
   });
   expect(exitCode, all).toBe(1);
-  expect(all).toMatch(/not-recovered: stack: the newest 30 of 60 files/);
+  const file = join(hoster.shared, 'shop/reports/latest/stack/report.json');
+  const { text } = expectVerdict(JSON.parse(await readFile(file, 'utf8')) as Report, 'not-recovered', {
+    code: 'newest-referenced-files-missing',
+    params: { missingFiles: 30, referencedFiles: 60 },
+  });
+  expect(all).toContain(`not-recovered: stack: ${text}`);
 });
 
 test('the restore fails with the words of a server that refuses its files', async () => {

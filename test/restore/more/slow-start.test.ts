@@ -4,6 +4,7 @@ import { needs } from '../../support/needs.ts';
 import { slowService, STARTS } from '../../support/slow-service.ts';
 import { Hoster, type NewMachine } from '../support/machines.ts';
 import { DB, drillWith, DUMP, FILES, layOut, rentWithImages, VOLUMES } from '../support/small-project.ts';
+import { found } from '../../../src/pipeline/verify/application/services/wording.ts';
 
 describe('a restore with --only', needs('root'), () => {
   let hoster: Hoster;
@@ -36,7 +37,8 @@ describe('a restore with --only', needs('root'), () => {
   test('fails when the RTO is over, if the application never listens', async () => {
     const { exitCode, said } = await restoreDatabase(STARTS.hangs, { rto: '50s' });
     expect(exitCode, said).toBe(1);
-    expect(said).toContain('nothing listens on web:8080, and the RTO of 50.0 s is over');
+    const closed = { subject: 'web', port: 8080, passedDeadline: 'the RTO of 50.0 s', error: undefined };
+    expect(said).toContain(found('port-not-listening', closed).text);
   });
 
   test('does not wait for the RTO if the application crashes', { timeout: 300_000 }, async () => {

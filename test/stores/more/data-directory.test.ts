@@ -7,6 +7,7 @@ import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { makeBackups } from '../support/production.ts';
 import { outcome, storeNight, writeStack } from '../support/project.ts';
+import { expectVerdict, faultsOf } from '../../own-backup/support/verdict.ts';
 
 const SERVERS = [
   { name: 'mariadb', image: 'mariadb:11.8', base: mariadbImage },
@@ -54,10 +55,8 @@ test('intact files pass', async () => {
 
 test('only the table with the damaged page is named', async () => {
   const report = await drill('damaged', []);
-  expect(integrityOf(report).map(({ detail }) => detail)).toEqual(
-    SERVERS.map(({ name }): unknown =>
-      expect.stringMatching(`^${name}-data: table orders is damaged: [^(]+$`),
-    ),
+  expect(integrityOf(report).map(faultsOf)).toMatchObject(
+    SERVERS.map(({ name }) => [{ subject: `${name}-data`, params: { table: 'orders' } }]),
   );
-  expect(outcome(report)).toMatch(/^not-recovered: .*table orders is damaged/);
+  expectVerdict(report, 'not-recovered', { params: { table: 'orders' } });
 });

@@ -9,11 +9,12 @@ import {
   initDrill,
   openProject,
   outcome,
-  saidOf,
   SERVICES,
   storeNight,
   writeStack,
 } from '../support/project.ts';
+import { reasonsOf } from '../../support/findings.ts';
+import { like } from '../../own-backup/support/verdict.ts';
 
 const shop = await openProject();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -102,27 +103,22 @@ test.each(Object.entries(CUT).map(([name, [service, , , reason]]) => [service, n
 );
 
 test.each([
-  ['mongo', /collection shop\.orders \(mongo\): 600 documents on \S+ down from 6,000 on/],
   [
     'mongo',
-    /collection shop\.reviews \(mongo\): missing from the backup of \S+ but it had 40 documents in the backup of/,
+    'table-lost-rows',
+    { part: 'collection', table: 'shop.orders', unit: 'documents', now: 600, before: 6000 },
   ],
-  [
-    'minio',
-    /bucket invoices \(minio\): missing from the backup of \S+ but it had 4 objects in the backup of/,
-  ],
-  ['broker', /vhost mail \(broker\): missing from the backup of/],
-  [
-    'couchdb',
-    /database tags \(couchdb\): missing from the backup of \S+ but it had 7 documents in the backup of/,
-  ],
-  ['etcd', /keys \(etcd\): 10 objects on \S+ down from 100 on/],
-  ['sessions', /keys in db0 \(sessions\): 50 objects on [^,]+, down from 500 on/],
-  ['mysql', /table posts \(mysql\): 90 rows on [^,]+, down from 900 on/],
-  ['postgres', /table notes \(postgres\): missing from the backup of/],
-])('%s: names what the night before had: %s', (name, loss) => {
+  ['mongo', 'table-gone', { part: 'collection', table: 'shop.reviews', unit: 'documents', before: 40 }],
+  ['minio', 'table-gone', { part: 'bucket', table: 'invoices', unit: 'objects', before: 4 }],
+  ['broker', 'table-gone', { part: 'vhost', table: 'mail' }],
+  ['couchdb', 'table-gone', { part: 'database', table: 'tags', unit: 'documents', before: 7 }],
+  ['etcd', 'fewer-objects-than-before', { name: 'keys', now: 10, before: 100 }],
+  ['sessions', 'fewer-objects-than-before', { name: 'keys in db0', now: 50, before: 500 }],
+  ['mysql', 'table-lost-rows', { table: 'posts', now: 90, before: 900 }],
+  ['postgres', 'table-gone', { table: 'notes' }],
+])('%s: names what the night before had: %s', (subject, code, params) => {
   const report = reports['lacking'] as Report;
   expect(outcome(report)).toMatch(/^not-recovered/);
-  const failed = { ...report, checks: report.checks.filter(({ result }) => result === 'fail') };
-  expect(saidOf(failed, name)).toMatch(loss);
+  const checks = report.checks.filter(({ result }) => result === 'fail');
+  expect(reasonsOf({ checks })).toContainEqual(like({ code, subject, params }));
 });
