@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { ProofRow } from '../model/disaster.ts';
 import { count, duration, type Fact } from '../model/fact.ts';
+import { Reason } from '../model/finding.ts';
 import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
 import type { PartFact } from '../model/part.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
@@ -127,6 +128,7 @@ export const FailureFact = z.object({
   blame: z.enum(['finding', 'harness']),
   code: z.string().optional().describe('of the error; stays when the reason is reworded'),
   reason: z.string(),
+  reasons: z.array(Reason).optional().describe('the findings that `reason` tells of, as data'),
   detail: z.string(),
   /** What to do about it. */
   hint: z.string().optional(),

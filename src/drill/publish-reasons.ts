@@ -1,6 +1,8 @@
 // Selects the findings of an observation that its result may have. A drill's own check may wrap a built-in one, and change or hide its texts.
 import type { CheckResult, Observation } from '../model/check.ts';
-import { Message, mapStrings, Reason, redactParams, wholeOf } from '../model/finding.ts';
+import { type Finding, Message, mapStrings, Reason, redactParams, wholeOf } from '../model/finding.ts';
+import { toReason } from '../model/observation.ts';
+import { causesOf, DrillError } from '../support/errors.ts';
 
 type Published = Pick<CheckResult, 'reasons' | 'message'>;
 
@@ -20,4 +22,16 @@ export function publishReasons(seen: Observation, result: CheckResult, subject?:
     ...(reasons.length > 0 && { reasons }),
     ...(message && (message.advice ?? message.cause) && wholeOf(message) === detail && { message }),
   };
+}
+
+/** Returns the findings of an error that ended a drill, as far as the recorded reason shows their texts. */
+export function reasonsOfError(
+  error: unknown,
+  { reason, blame }: { readonly reason: string; readonly blame: 'finding' | 'harness' },
+): Pick<Published, 'reasons'> {
+  const reasons = causesOf(error)
+    .flatMap((one) => (one instanceof DrillError ? ((one.findings ?? []) as readonly Finding[]) : []))
+    .filter(({ text }) => reason.includes(text))
+    .map((one) => toReason(redactParams(one), blame === 'finding' ? 'fault' : 'doubt'));
+  return reasons.length > 0 ? { reasons } : {};
 }

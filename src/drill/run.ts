@@ -27,6 +27,7 @@ import {
   verifyRestore,
 } from './phases.ts';
 import type { AnyPlan, Drill, Plan } from './plan.ts';
+import { reasonsOfError } from './publish-reasons.ts';
 import { effectiveRto } from './rto.ts';
 import type { RunContext, RunOptions, Runtime } from './runtime.ts';
 import { openSpare } from './spare.ts';
@@ -185,6 +186,7 @@ async function recordFailure(run: RunContext, error: unknown): Promise<void> {
     phase,
     ...failure,
     ...(told instanceof DrillError && { code: told.code }),
+    ...reasonsOfError(told, failure),
     ...(isStopped && { blame: 'harness' }),
     detail: describeError(error),
     ...(hint !== undefined && { hint }),

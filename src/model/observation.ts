@@ -87,7 +87,7 @@ function withReasons(
   };
 }
 
-function toReason(finding: Finding, is: Reason['is']): Reason {
+export function toReason(finding: Finding, is: Reason['is']): Reason {
   const { code, subject, params } = finding;
   return { code, ...(subject !== undefined && { subject }), params, is, ...partsOf(finding) };
 }

@@ -32,6 +32,8 @@ export interface ErrorDetail {
   readonly isOwnOutput?: boolean | undefined;
   /** What to do: an imperative sentence. `swarm-drill …` and docs/… become what works in the working directory. */
   readonly hint?: string | undefined;
+  /** @internal The findings that its reason tells of: `Finding`s of the model. */
+  readonly findings?: readonly { readonly code: string }[] | undefined;
   readonly cause?: unknown;
 }
 
@@ -47,6 +49,8 @@ export class DrillError extends Error {
   readonly output: string | undefined;
   readonly isOwnOutput: boolean;
   readonly hint: string | undefined;
+  /** @internal */
+  readonly findings: ErrorDetail['findings'];
 
   /** @param reason lower case, e.g. `expected 3 reachable managers, got 1 (m1)` */
   constructor(reason: string, detail: ErrorDetail) {
@@ -62,6 +66,7 @@ export class DrillError extends Error {
     this.output = detail.output?.trim().slice(-4000);
     this.isOwnOutput = detail.isOwnOutput ?? false;
     this.hint = detail.hint === undefined ? undefined : asReachedHere(detail.hint);
+    this.findings = detail.findings;
   }
 }
 

@@ -6,12 +6,17 @@ interface WithReasons {
 }
 
 /** An observation, the result of a check, or a report. */
-type Source = WithReasons | { readonly checks: readonly WithReasons[] } | undefined;
+type Source =
+  | WithReasons
+  | { readonly checks: readonly WithReasons[]; readonly failure?: WithReasons | null }
+  | undefined;
 
-/** Returns the findings, except for the reasons why checks of a report did not apply. */
+/** Returns the findings, first those of an error that ended the drill, and not the reasons why checks of a report did not apply. */
 export const reasonsOf = (source: Source): Reason[] =>
   (source && 'checks' in source
-    ? source.checks.flatMap(({ reasons = [] }) => reasons.filter(({ is }) => is !== 'not-checked'))
+    ? [source.failure ?? {}, ...source.checks].flatMap(({ reasons = [] }) =>
+        reasons.filter(({ is }) => is !== 'not-checked'),
+      )
     : (source?.reasons ?? [])) as Reason[];
 
 export const codesOf = (source: Source): string[] => reasonsOf(source).map(({ code }) => code);

@@ -32,11 +32,13 @@ async function runChecks(restored: RestoredStacks, drillFile: string): Promise<v
       if (seen.differences[0] !== undefined)
         throw finding(seen.differences[0], {
           code,
+          findings: seen.reasons,
           ...(code === 'empty-backup' && { hint: NOTHING_RESTORED }),
         });
     } else if (check.required && !seen.isOpen)
       throw new DrillError(`${check.subject ?? check.name}: ${seen.unproven}`, {
         code,
+        findings: seen.reasons,
         blame: code === 'folder-in-tar' ? 'harness' : 'lab',
       });
   }

@@ -1,6 +1,7 @@
 // A finding on its way from a check to the journal, the page and the webhook.
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import { reasonsOfError } from '../../../src/drill/publish-reasons.ts';
 import { rewordEvent } from '../../../src/drill/reword-event.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
 import { detailOf } from '../../../src/model/check-messages.ts';
@@ -11,6 +12,7 @@ import { buildReport } from '../../../src/pipeline/report/build.ts';
 import { renderReport } from '../../../src/pipeline/report/html.ts';
 import { buildRun } from '../../../src/pipeline/report/run.ts';
 import { endMessage } from '../../../src/records/nights/notify/message.ts';
+import { finding, reworded } from '../../../src/support/errors.ts';
 import { codesOf } from '../../support/findings.ts';
 import { recoveredSample } from '../../support/report/samples.ts';
 
@@ -79,6 +81,17 @@ test('rewords the subject and the parameters with the text, and never the code',
     { code: 'files-lost', subject: 'uploads', params: { files: ['.png', '…'] } },
   ]);
   expect(detailOf(check).text).toBe('uploads lacks 2 files, first .png');
+});
+
+test('records the findings of an error that its reason shows, also after it was reworded', () => {
+  const hidden = found('files-lost', { subject: 'secrets', files: ['key'] });
+  const error = reworded(
+    finding(lost.text, { code: 'stopped', findings: [lost, hidden] }),
+    `first: ${lost.text}`,
+  );
+  expect(reasonsOfError(error, { reason: error.message, blame: 'finding' }).reasons).toMatchObject([
+    { code: 'files-lost', is: 'fault', params: { files: ['logo.png', '…'] } },
+  ]);
 });
 
 test('gives the page and the webhook each code, and that of an error', async () => {

@@ -134,10 +134,11 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const isOfLab = first?.isOfLab === true;
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
+  const findings = [...new Set([first, end])].filter((one) => one !== undefined);
   const hint = isOfLab
     ? `${adviceOf(first)} Then run the drill again. This result says nothing about the backup.`
     : 'Fix the cause of the first error, and run the drill again. The report shows the result of each line of the runbook.';
   return isOfLab
-    ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })
-    : finding(text, { code: 'runbook-stopped', hint });
+    ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint, findings })
+    : finding(text, { code: 'runbook-stopped', hint, findings });
 }

@@ -132,7 +132,10 @@ function listCodes({ checks, failure }: Pick<Report, 'checks' | 'failure'>): Pic
     ),
   );
   if (failure?.code !== undefined)
-    all.unshift({ code: failure.code, is: failure.blame === 'finding' ? 'fault' : 'doubt' });
+    all.unshift(
+      { code: failure.code, is: failure.blame === 'finding' ? 'fault' : 'doubt' },
+      ...(failure.reasons ?? []).map(({ code, is }) => ({ code, is })),
+    );
   const codes = [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
   return codes.length === 0 ? {} : { codes };
 }
