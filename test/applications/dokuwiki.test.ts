@@ -3,13 +3,17 @@ import { expect, test } from 'vitest';
 import { DOKUWIKI } from './dokuwiki/dokuwiki.ts';
 import { cutPictures } from './support/damages.ts';
 import { firstNight } from './support/project.ts';
+import { above, expectVerdict } from '../support/expected-finding.ts';
 
 test('recovers from a good backup', async () => {
-  expect(await firstNight(DOKUWIKI)).toMatch(/^recovered/);
+  const { verdict, reason } = await firstNight(DOKUWIKI);
+  expect(verdict, reason).toBe('recovered');
 });
 
 test('is not green with a tenth of the pictures cut, and says why', async () => {
-  expect(await firstNight(DOKUWIKI, cutPictures)).toMatch(
-    /^not-recovered: \d+ of \d+ pictures in "storage" are truncated/,
-  );
+  expectVerdict(await firstNight(DOKUWIKI, cutPictures), 'not-recovered', {
+    code: 'files-damaged',
+    subject: 'storage',
+    params: { kind: 'picture', damaged: above(1), filledWithNulls: 0 },
+  });
 });

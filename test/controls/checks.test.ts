@@ -19,13 +19,15 @@ import {
   sql,
   type RestoredLedger,
 } from '../support/control.ts';
+import { type ExpectedFinding, expectFinding, hasFinding } from '../support/expected-finding.ts';
+import { codesOf, reasonsOf } from '../support/findings.ts';
 import { recordFault } from '../support/record-fault.ts';
 
 interface Control extends Fault {
   readonly check: string;
   readonly broken: string;
-  /** What the check says of it. */
-  readonly sees: readonly RegExp[];
+  /** What the check says of it: a pattern for a text without a code. */
+  readonly sees: readonly (ExpectedFinding | RegExp)[];
   /** Other checks that must see it, too. */
   readonly also?: readonly string[];
 }
@@ -180,7 +182,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'sentinel from before the backup present',
       broken: 'the write from before the backup is deleted',
-      sees: [/before-/],
+      sees: [{ code: 'acknowledged-write-missing', params: { id: expect.stringMatching(/^before-/) } }],
       // The rows are kept as a table, which the schema did not have.
       also: ['rows match', 'schema matches'],
       ...inDatabase(
@@ -196,7 +198,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'sentinel from after the backup absent',
       broken: 'writes from after the backup are there',
-      sees: [/was written after the backup and is present/],
+      sees: [{ code: 'write-after-backup-present', params: { id: LATE } }],
       also: ['rows match'],
       harm: ({ shop }) => shop.write(LATE),
       repair: (restored) =>
@@ -210,7 +212,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'mounted files match',
       broken: 'the signing key has another value',
-      sees: [/signing_key in ledger_web: its content has changed/],
+      sees: [{ code: 'mounted-file-changed', subject: '/run/secrets/signing_key in ledger_web' }],
       also: ['inventory matches'],
       async harm(restored) {
         const manager = await restored.swarm.manager();
@@ -228,7 +230,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'inventory matches',
       broken: 'a service has lost one of its labels',
-      sees: [/ledger_batch/],
+      sees: [{ code: 'inventory-object-changed', subject: 'ledger_batch' }],
       ...inService('ledger_batch', '--label-rm', 'com.docker.stack.namespace'),
     },
   ],
@@ -236,7 +238,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'tasks running',
       broken: 'the web service wants a node that there is not',
-      sees: [/ledger_web/],
+      sees: [{ code: 'service-lacks-tasks', subject: 'ledger_web' }],
       also: ['inventory matches', 'mounted files match', 'files match', 'application accepts writes'],
       async harm(restored) {
         await docker(restored, ...UPDATE, '--constraint-add', NOWHERE, 'ledger_web');
@@ -267,7 +269,7 @@ const together = (faults: readonly Fault[]): Fault => ({
 });
 
 const ENCRYPTED = 'vault contents encrypted at rest';
-const DECRYPTED = 'an artifact: can be decrypted with a new, unrelated key';
+const DECRYPTED = 'vault-accepts-wrong-key';
 const ISOLATED = 'vault isolated from the swarm';
 
 /** Puts text into the vault: in plain, compressed, and in a git object. */
@@ -343,11 +345,16 @@ describe.for(groups.map((controls, index) => ({ controls, index })))(
   ({ controls, index }) => {
     test.for(controls)('turns "$check" red when $broken', async ({ check, broken: fault, sees }) => {
       const seen = broken[index] as Report;
-      const { result, differences } = resultOf(seen, check);
-      const found = differences.join('\n');
-      await recordFault(seen, check, fault, result === 'fail' && sees.every((text) => text.test(found)));
-      expect(result, report.reason).toBe('fail');
-      for (const text of sees) expect(found).toMatch(text);
+      const made = resultOf(seen, check);
+      const [said, findings] = [made.differences.join('\n'), reasonsOf(made)];
+      const isSeen = sees.every((one) =>
+        one instanceof RegExp ? one.test(said) : hasFinding(findings, one),
+      );
+      await recordFault(seen, check, fault, made.result === 'fail' && isSeen);
+      expect(made.result, report.reason).toBe('fail');
+      for (const one of sees)
+        if (one instanceof RegExp) expect(said).toMatch(one);
+        else expectFinding(findings, one);
     });
 
     test('turns no other check red', () => {
@@ -371,36 +378,39 @@ test('finds seeded text in the vault as stored, compressed, and in a git object'
     ENCRYPTED,
     'seeded text is in the vault in plain, compressed, and in a git object',
   );
-  const { result, differences } = resultOf(report, ENCRYPTED);
-  expect(result).toBe('fail');
-  expect(differences.filter((one) => one !== DECRYPTED).sort()).toEqual([
-    expect.stringMatching(/^restic\/here.git: contains "before-.*" in plain text$/),
-    expect.stringMatching(/^restic\/notes: contains "before-.*" in plain text$/),
-    expect.stringMatching(/^restic\/packed: contains "before-.*" in plain text$/),
-  ]);
+  const check = resultOf(report, ENCRYPTED);
+  expect(check.result).toBe('fail');
+  const plain = reasonsOf(check)
+    .filter(({ code }) => code !== DECRYPTED)
+    .toSorted((a, b) => ((a.params['path'] as string) < (b.params['path'] as string) ? -1 : 1));
+  expect(plain).toMatchObject(
+    ['restic/here.git', 'restic/notes', 'restic/packed'].map((path) => ({
+      code: 'vault-file-not-encrypted',
+      params: { path, canary: expect.stringMatching(/^before-/) },
+    })),
+  );
 });
 
 test('finds that the key it tries decrypts an artifact', async () => {
-  const { differences } = resultOf(report, ENCRYPTED);
+  const codes = codesOf(resultOf(report, ENCRYPTED));
   await recordFault(
     report,
     ENCRYPTED,
     'the key that is tried decrypts an artifact',
-    differences.includes(DECRYPTED),
+    codes.includes(DECRYPTED),
   );
-  expect(differences).toContain(DECRYPTED);
+  expect(codes).toContain(DECRYPTED);
 });
 
 test.for([
-  ['the vault is on the network of the swarm', /^manager-1: shares the network/m],
-  ['the vault was restarted after the disaster', /^vault: created or started again since the backup$/m],
+  ['the vault is on the network of the swarm', { code: 'vault-shares-network', subject: 'manager-1' }],
+  ['the vault was restarted after the disaster', { code: 'vault-restarted' }],
 ] as const)('finds that %s', async ([fault, sees]) => {
-  const { result, differences } = resultOf(report, ISOLATED);
-  const found = differences.join('\n');
-  await recordFault(report, ISOLATED, fault, sees.test(found));
-  expect(result).toBe('fail');
-  expect(found).toMatch(sees);
-  expect(differences).toHaveLength(2);
+  const check = resultOf(report, ISOLATED);
+  await recordFault(report, ISOLATED, fault, hasFinding(reasonsOf(check), sees));
+  expect(check.result).toBe('fail');
+  expectFinding(reasonsOf(check), sees);
+  expect(check.differences).toHaveLength(2);
 });
 
 test('everything is found as before once it is repaired, except for the vault', () => {

@@ -13,6 +13,13 @@ import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { migratingService } from '../own-backup/support/migrating-service.ts';
 import { COMPOSE, daysAgo, Shop } from '../own-backup/support/shop.ts';
+import {
+  allFilledWithNulls,
+  type ExpectedFinding,
+  expectFinding,
+  hasFinding,
+} from '../support/expected-finding.ts';
+import { reasonsOf } from '../support/findings.ts';
 import { writeManifestOf } from '../support/manifest-of.ts';
 import { needs } from '../support/needs.ts';
 import { recordFault } from '../support/record-fault.ts';
@@ -285,66 +292,97 @@ type Control = readonly [
   drill: string,
   fault: string,
   result: 'fail' | 'unproven',
-  sees: RegExp,
+  /** A pattern for a text without a code of its own. */
+  sees: ExpectedFinding | RegExp,
 ];
 
 /** `unproven` is what a check says that may only doubt, as those of services do on a first night. */
 const CONTROLS: readonly Control[] = [
   ['baseline-rows', 'job', 'the backup job excludes the rows of a table', 'fail', /orders/],
   ['baseline-files', 'job', 'the backup job does not know a new, empty volume', 'fail', /uploads/],
-  ['files-whole', 'damaged', 'the pictures have only zeros', 'fail', /are filled with null bytes/],
-  ['rows-find-files', 'damaged', 'the files are a month older than their rows', 'fail', /photos\.path/],
+  [
+    'files-whole',
+    'damaged',
+    'the pictures have only zeros',
+    'fail',
+    { code: 'files-damaged', params: allFilledWithNulls() },
+  ],
+  [
+    'rows-find-files',
+    'damaged',
+    'the files are a month older than their rows',
+    'fail',
+    { code: 'newest-referenced-files-missing', params: { column: expect.stringContaining('photos.path') } },
+  ],
   [
     'folders-in-use',
     'damaged',
     'the job copies a folder that has got no file for a month',
     'unproven',
-    /has had no new files for \d+ days/,
+    { code: 'directory-gets-no-new-files' },
   ],
   [
     'services-run',
     'damaged',
     'a service ends with the restored files, and runs without them',
     'unproven',
-    /"worker" does not run with the restored data, although it runs with empty volumes/,
+    {
+      code: 'service-not-running',
+      subject: 'worker',
+      params: { workedBefore: false, worksOnEmptyVolumes: true },
+    },
   ],
   [
     'application-answers',
     'damaged',
     'the front page fails with the restored files, and answers without them',
     'unproven',
-    /500/,
+    { code: 'front-page-failing', params: { status: 500 } },
   ],
   [
     'file-access',
     'damaged',
     'the files belong to root, and their service is another user',
     'unproven',
-    /editor/,
+    { code: 'service-cannot-write-files', params: { service: 'editor' } },
   ],
   [
     'services-asked',
     'damaged',
     'only the database is asked for its data',
     'unproven',
-    /no expectation checks that .*web/,
+    { code: 'service-has-no-expectation', params: { services: expect.arrayContaining(['web']) } },
   ],
   [
     'replicas-have-data',
     'damaged',
     'each node has its own volume, and the backup has one',
     'unproven',
-    /each node/,
+
+    // A global service has no number of tasks.
+    {
+      code: 'replica-volumes-not-restored',
+      params: expect.not.objectContaining({ tasks: expect.anything() }),
+    },
   ],
   [
     'no-new-database',
     'damaged',
     'the application creates another database than the dump was loaded into',
     'unproven',
-    /database: shop_production/,
+    { code: 'dump-loaded-into-unused-database', params: { database: 'shop_production' } },
   ],
-  ['backup-recent', 'hollow', 'the dump is three days old', 'fail', /3 d old/],
-  ['dump-loaded', 'hollow', 'the dump has a table and no row', 'fail', /no row/],
+  [
+    'backup-recent',
+    'hollow',
+    'the dump is three days old',
+    'fail',
+    {
+      code: 'backup-too-old',
+      params: { ageSeconds: expect.toSatisfy((age: number) => Math.round(age / 86_400) === 3) },
+    },
+  ],
+  ['dump-loaded', 'hollow', 'the dump has a table and no row', 'fail', { code: 'dump-has-no-rows' }],
   [
     'dump-without-warning',
     'hollow',
@@ -352,91 +390,153 @@ const CONTROLS: readonly Control[] = [
     'unproven',
     /unrecognized/,
   ],
-  ['files-arrived', 'hollow', 'the tar has no file', 'fail', /the backup has no files/],
-  ['expectation', 'hollow', 'the table that it asks for has no row', 'fail', /got 0/],
+  ['files-arrived', 'hollow', 'the tar has no file', 'fail', { code: 'backup-has-no-files' }],
+  [
+    'expectation',
+    'hollow',
+    'the table that it asks for has no row',
+    'fail',
+    { code: 'expectation-not-met', params: { result: expect.stringMatching(/^0\b/) } },
+  ],
   [
     'own-tests',
     'hollow',
     'the uploads that the suite reads are missing',
     'fail',
-    /your test suite .* failed/,
+    { code: 'own-tests-failed' },
   ],
-  ['places-have-data', 'hollow', 'the backup has nothing of a volume', 'unproven', /themes/],
-  ['places-have-entries', 'hollow', 'the drill says nothing about a volume', 'unproven', /cache/],
+  [
+    'places-have-data',
+    'hollow',
+    'the backup has nothing of a volume',
+    'unproven',
+    { code: 'empty-volume-unconfirmed', subject: 'themes' },
+  ],
+  [
+    'places-have-entries',
+    'hollow',
+    'the drill says nothing about a volume',
+    'unproven',
+    {
+      code: 'restore-target-missing',
+      params: { targets: expect.arrayContaining([expect.objectContaining({ name: 'cache' })]) },
+    },
+  ],
   [
     'files-survive',
     'hollow',
     'the file of a secret is neither in git nor in the backup',
     'unproven',
-    /db_password has secrets that a restore needs/,
+    {
+      code: 'file-copy-missing',
+      subject: expect.stringMatching(/db_password$/),
+      params: { hasSecrets: true },
+    },
   ],
-  ['has-all', 'lacking', 'a table of the backup before is missing', 'fail', /customers/],
+  [
+    'has-all',
+    'lacking',
+    'a table of the backup before is missing',
+    'fail',
+    { code: 'table-gone', params: { table: expect.stringContaining('customers') } },
+  ],
   [
     'needs-data',
     'lacking',
     'the only expectation holds on empty volumes, too',
     'unproven',
-    /without any data/,
+    { code: 'expectations-pass-without-data' },
   ],
   [
     'links-lead-to-data',
     'lacking',
     'the backup has a link in place of the folder',
     'unproven',
-    /1 symlink to data outside/,
+    { code: 'symlink-data-not-restored', params: { symlinks: 1 } },
   ],
   [
     'tar-in-place',
     'lacking',
     'the tar has the files one folder too deep',
     'unproven',
-    /restored to <volume>\/themes\//,
+    { code: 'archive-possibly-nested', params: { directory: 'themes', isBindMount: false } },
   ],
   [
     'backup-all-used',
     'lacking',
     'no restore target covers the dump of a second database',
     'unproven',
-    /wiki/,
+    {
+      code: 'backup-data-unused',
+      params: {
+        unused: expect.arrayContaining([
+          expect.objectContaining({ pattern: expect.stringContaining('wiki') }),
+        ]),
+      },
+    },
   ],
-  ['store-has-data', 'tool', 'the command restores nothing, and ends without an error', 'fail', /no rows/],
-  ['something-expected', 'tool', 'the drill expects nothing', 'unproven', /has no expectation/],
+  [
+    'store-has-data',
+    'tool',
+    'the command restores nothing, and ends without an error',
+    'fail',
+    { code: 'data-store-empty', params: { unit: 'rows' } },
+  ],
+  [
+    'something-expected',
+    'tool',
+    'the drill expects nothing',
+    'unproven',
+    { code: 'drill-has-no-expectation' },
+  ],
   [
     'runbook-works',
     'runbook',
     'a line reads a file that the backup lacks, and the script goes on',
     'fail',
-    /line 2/,
+    { code: 'runbook-command-failed', params: { line: 2 } },
   ],
-  ['database-has-rows', 'runbook', 'the runbook loads nothing into the database', 'fail', /no row/],
-  ['database-intact', 'corrupt', 'a page of an index has only zeros', 'fail', /table orders is damaged/],
+  [
+    'database-has-rows',
+    'runbook',
+    'the runbook loads nothing into the database',
+    'fail',
+    { code: 'database-without-rows' },
+  ],
+  [
+    'database-intact',
+    'corrupt',
+    'a page of an index has only zeros',
+    'fail',
+    { code: expect.stringMatching(/^table-/), params: { table: 'orders' } },
+  ],
   [
     'matches-production',
     'slow',
     'production has a volume that no compose file mentions',
     'fail',
-    /shop_plugins is not restored/,
+    { code: 'production-mount-not-defined', subject: 'shop_plugins' },
   ],
   [
     'whole-in-time',
     'slow',
     'the RTO is shorter than any restore',
     'fail',
-    /even this partial recovery missed the RTO/,
+    { code: 'partial-recovery-missed-rto' },
   ],
   [
     'part-arrived',
     'growing',
     'a file of the backup is still written while it is restored',
     'fail',
-    /the file "log" has \d+ bytes after the restore/,
+    { code: 'restored-file-size-differs', params: { path: 'log' } },
   ],
   [
     'swarm-of-file',
     'pruned',
     'a service removes a secret of the restored swarm',
     'fail',
-    /secret shop-password is missing from the restored swarm/,
+    { code: 'swarm-object-missing', subject: 'shop-password', params: { kind: 'secret' } },
   ],
   ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers is missing/],
   ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],
@@ -481,9 +581,11 @@ describe("the checks of a user's own backup", needs('root'), () => {
     const check = made.find((one) => one.result === result) ?? made[0];
     if (!check) throw new Error(`the drill made no such check, and ended with: ${report.reason}`);
     const said = [check.detail, ...check.differences].join('\n');
-    await recordFault(report, check.name, fault, check.result === result && sees.test(said));
+    const isSeen = sees instanceof RegExp ? sees.test(said) : hasFinding(reasonsOf(check), sees);
+    await recordFault(report, check.name, fault, check.result === result && isSeen);
     expect(check.result, said).toBe(result);
-    expect(said).toMatch(sees);
+    if (sees instanceof RegExp) expect(said).toMatch(sees);
+    else expectFinding(reasonsOf(check), sees);
     expect(report.verdict).not.toBe('recovered');
   });
 

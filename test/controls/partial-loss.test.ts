@@ -146,9 +146,9 @@ test('recovers: the worker with the files is lost; checks with other options can
   expectRecovered(report);
   expect(tried).toMatchObject([
     { result: 'fail', differences: [expect.stringMatching(/^row of receipts: seed-/)] },
-    { result: 'fail', differences: ['never-written: is missing'] },
-    { result: 'fail', differences: ['expected the same root certificate, got another one'] },
-    { result: 'fail', differences: [expect.stringMatching(/^identity: cluster/)] },
+    { result: 'fail', reasons: [{ code: 'write-after-backup-missing', params: { id: 'never-written' } }] },
+    { result: 'fail', reasons: [{ code: 'root-certificate-changed' }] },
+    { result: 'fail', reasons: [{ code: 'identity-changed', subject: 'cluster' }] },
     { result: existsSync('/proc/net/ip_vs') ? 'fail' : 'unproven' },
   ]);
 });
@@ -196,7 +196,12 @@ test('recovers: one of three managers is lost, which two checks find until it is
     {
       name: 'managers reachable',
       result: 'fail',
-      differences: [expect.stringContaining('expected 3 reachable managers, got 2')],
+      reasons: [
+        {
+          code: 'manager-count-wrong',
+          params: { expected: 3, reachable: [expect.any(String), expect.any(String)] },
+        },
+      ],
     },
     { name: 'survives leader loss', result: 'fail' },
   ]);

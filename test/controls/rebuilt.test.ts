@@ -6,6 +6,8 @@ import { stringify } from 'yaml';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
+import { expectFinding, hasFinding } from '../support/expected-finding.ts';
+import { reasonsOf } from '../support/findings.ts';
 
 const PASSWORD = 'lily-of-the-valley';
 const POSTGRES = {
@@ -156,11 +158,17 @@ export default drill('${name}', {
 `;
 }
 
+const changedField = (field: RegExp) => ({
+  code: 'inventory-object-changed',
+  params: { field: expect.stringMatching(field) },
+});
+
 describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
   const { db, deploy } = CASES[name];
   let report: Report;
   const resultOf = (check: string) => report.checks.find((one) => one.name === check);
   const differencesOf = (check: string): string => resultOf(check)?.differences.join('\n') ?? '';
+  const findingsOf = (check: string) => reasonsOf(resultOf(check));
 
   beforeAll(async () => {
     await using shop = await Shop.open();
@@ -206,8 +214,9 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
 
   if (name === 'compose-runbook')
     test('compares the containers also with `isRebuilt: false`', () => {
-      expect(differencesOf('after deliberate damage, containers only: inventory matches')).toContain(
-        '.Env: ',
+      expectFinding(
+        findingsOf('after deliberate damage, containers only: inventory matches'),
+        changedField(/\.Env$/),
       );
     });
 
@@ -221,16 +230,22 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
         './site: files match': /^css\/main\.css: /,
         './motd.txt: files match': /^the mounted file: /,
         'sessions: keys match': /1 key is missing, and 1 key has a different value than before the backup/,
-        ...(deploy && {
-          'inventory matches': /^(?=.*\.Env: )(?=.*\.Networks: )/s,
-          'mounted files match': /password in web: its content has changed/,
-        }),
       };
       for (const [check, fault] of Object.entries(faults))
         expect(differencesOf(prefix + check)).toMatch(fault);
-      const missesPort = differencesOf(`${prefix}inventory matches`).includes(
-        '8080:8080/tcp of web is missing',
-      );
+      const inventory = findingsOf(`${prefix}inventory matches`);
+      if (deploy) {
+        expectFinding(inventory, changedField(/\.Env$/));
+        expectFinding(inventory, changedField(/\.Networks$/));
+        expectFinding(findingsOf(`${prefix}mounted files match`), {
+          code: 'mounted-file-changed',
+          subject: '/run/secrets/password in web',
+        });
+      }
+      const missesPort = hasFinding(inventory, {
+        code: 'inventory-object-missing',
+        subject: expect.stringMatching(/8080:8080\/tcp of web$/),
+      });
       expect(missesPort).toBe(deploy !== undefined && !prefix.includes('ignoring'));
     },
   );

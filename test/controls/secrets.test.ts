@@ -11,7 +11,7 @@ import { createKeyPair, parseSigningKey } from '../../src/records/evidence/forma
 import type { ServiceSpec } from '../../src/lab/engine/api.ts';
 import { execInContainer, outputOf } from '../../src/lab/engine/process.ts';
 import { borg } from '../../src/pipeline/backup/methods/volume/borg.ts';
-import type { Check } from '../../src/model/check.ts';
+import type { Check, CheckResult } from '../../src/model/check.ts';
 import type { Method } from '../../src/model/method.ts';
 import { restic } from '../../src/pipeline/backup/methods/volume/restic.ts';
 import { rsync } from '../../src/pipeline/backup/methods/volume/rsync.ts';
@@ -22,6 +22,8 @@ import { waitUntil } from '../../src/support/poll.ts';
 import { editService } from '../../src/lab/swarm/service/edit-service.ts';
 import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { passingAccounts } from '../support/accounts.ts';
+import { expectFinding } from '../support/expected-finding.ts';
+import { reasonsOf } from '../support/findings.ts';
 import { SecretListener, recognizablePart } from '../support/secret-listener.ts';
 import { outcomeIn, resultOf, small, type RestoredLedger } from '../support/control.ts';
 
@@ -88,9 +90,13 @@ const changedByHand = (
     await shop.database.asSuperuser((client) =>
       client.query(`UPDATE accounts SET name = '${row}' WHERE id = 1`),
     );
-    const differences: string[] = [];
-    for (const check of own) differences.push(...(await runCheck(check)).differences);
-    return { compared: own.length, differences };
+    const results: CheckResult[] = [];
+    for (const check of own) results.push(await runCheck(check));
+    return {
+      compared: own.length,
+      differences: results.flatMap(({ differences }) => differences),
+      reasons: reasonsOf({ checks: results }),
+    };
   },
 });
 
@@ -179,11 +185,17 @@ test('shows no secret in arguments, environments, journal, logs, report, evidenc
   secrets.set('signing key', await sealed(directory));
   expect([...secrets].filter(([, secret]) => secret.length < 20)).toEqual([]);
   expect(secrets.size).toBeGreaterThanOrEqual(8 + 6 + 1 + 3);
-  const said = resultOf(report, 'what was changed by hand').differences.join('\n');
-  for (const part of ['Labels', 'Args', 'Healthcheck', 'Mounts', 'LogDriver'])
-    expect(said).toMatch(new RegExp(`settings.*${part}.*: was .*….*, is .*… \\(changed\\)`));
-  expect(said).toMatch(/settings.*Env: the value of "\w+" has changed/);
-  expect(said).toMatch(/row of accounts: 1: was "[0-9a-f]{32}", is /);
+  const byHand = resultOf(report, 'what was changed by hand');
+  const expectChanged = (field: string, difference: RegExp): void =>
+    expectFinding(reasonsOf(byHand), {
+      code: 'inventory-object-changed',
+      subject: 'settings',
+      params: { field: expect.stringContaining(field), difference: expect.stringMatching(difference) },
+    });
+  for (const field of ['Labels', 'Args', 'Healthcheck', 'Mounts', 'LogDriver'])
+    expectChanged(field, /^was .*….*, is .*… \(changed\)/);
+  expectChanged('Env', /^the value of "\w+" has changed/);
+  expect(byHand.differences.join('\n')).toMatch(/row of accounts: 1: was "[0-9a-f]{32}", is /);
   for (const name of ['restic-password', 'borg-passphrase'])
     expect([...secrets.keys()].join('\n')).toContain(name);
 

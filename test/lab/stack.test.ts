@@ -51,13 +51,16 @@ beforeAll(async () => {
 });
 afterAll(() => scope[Symbol.asyncDispose]());
 
-/** Returns what each check found that did not pass. */
-async function failures(on = app, before = baseline): Promise<Record<string, readonly string[]>> {
+/** Returns what each check found that did not pass: its findings, or its texts if they have no code. */
+async function failures(on = app, before = baseline): Promise<Record<string, readonly unknown[]>> {
   const results = await Promise.all(on.checks(before).map((check) => runCheck(check)));
   return Object.fromEntries(
     results
       .filter(({ result }) => result !== 'pass')
-      .map(({ name, differences, detail }) => [name, differences.length > 0 ? differences : [detail]]),
+      .map(({ name, reasons, differences, detail }) => [
+        name,
+        reasons ?? (differences.length > 0 ? differences : [detail]),
+      ]),
   );
 }
 
@@ -110,8 +113,8 @@ test('sees that a service has another secret', async () => {
   await manager.exec(['docker', 'service', 'update', '--detach', '--quiet', ...change, 'shop_web']);
   await app.swarm.converged();
   const found = await failures();
-  expect(found['mounted files match']).toEqual([
-    'mounted file: /run/secrets/db_password in web: its content has changed',
+  expect(found['mounted files match']).toMatchObject([
+    { code: 'mounted-file-changed', subject: '/run/secrets/db_password in web' },
   ]);
   expect(found['inventory matches']).toBeDefined();
 });
@@ -139,7 +142,12 @@ test('sees that a service was moved to a node without its data', async () => {
   await swarm.converged();
   expect(await observed()).toEqual({
     'uploads: files match': expect.arrayContaining(['tulip.jpg is missing']),
-    'inventory matches': [expect.stringContaining('uploads')],
+    'inventory matches': [
+      expect.objectContaining({
+        code: 'inventory-object-unexpected',
+        subject: expect.stringContaining('uploads'),
+      }),
+    ],
   });
   const [service] = await (await swarm.manager()).engine.services.list();
   expect(service?.Spec.TaskTemplate.Placement?.Constraints).toEqual(['node.role == worker']);

@@ -15,6 +15,8 @@ import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { COMPOSE, Shop } from '../own-backup/support/shop.ts';
 import { DrillRun } from '../support/drill-run.ts';
+import { expectFinding } from '../support/expected-finding.ts';
+import { findingOf, reasonsOf } from '../support/findings.ts';
 import { createKey, type GpgKey } from '../support/gpg-key.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { swarmDrillWith } from '../support/program.ts';
@@ -227,13 +229,24 @@ describe(
       expect(reports.green.verdict, reports.green.reason).toBe('recovered');
       expect(reports.killed.reason).toContain('SIGKILL');
       expect(reports.red.verdict, reports.red.reason).toBe('not-recovered');
+      for (const params of [
+        {
+          line: 8,
+          command: 'tar -xf /srv/backup/line',
+          exitCode: 2,
+          error: expect.stringContaining('tar archive'),
+        },
+        {
+          line: 9,
+          command: 'cat /srv/backup/line | python3 -c …',
+          exitCode: 1,
+          error: expect.stringContaining('invalid row …'),
+        },
+      ])
+        expectFinding(reasonsOf(reports.red), { code: 'runbook-command-failed', params });
       const said = reports.red.checks
         .flatMap(({ detail, differences }) => [detail, ...differences])
         .join('\n');
-      expect(said).toMatch(/line 8: `tar -xf \/srv\/backup\/line` exited with code 2.*tar archive/);
-      expect(said).toMatch(
-        /line 9: `cat \/srv\/backup\/line \| python3 -c …` exited with code 1.*invalid row …/,
-      );
       expect(said).toContain('the log of service "mailer" says "cannot send to …: connection refused"');
     });
 
@@ -246,9 +259,11 @@ describe(
 
     test('were really looked at', () => {
       expect(seen.get('arguments')).toMatch(/sleep 0\.5[^]*sleep 0\.6[^]*sleep 0\.8/);
-      expect(seen.get('messages')).toContain('line 8');
+      // Only its start: a message may shorten the reason.
+      const failure = findingOf(reports.red, 'runbook-command-failed').text.slice(0, 20);
+      expect(seen.get('messages')).toContain(failure);
       expect(seen.get('the proof')).toContain('shop_db');
-      expect([...seen].find(([path]) => path.endsWith('evidence.sigstore.json'))?.[1]).toContain('line 8');
+      expect([...seen].find(([path]) => path.endsWith('evidence.sigstore.json'))?.[1]).toContain(failure);
       expect([...seen.keys()].join('\n')).toMatch(/killed\/journal\.jsonl[^]*drills\.prom/);
     });
 

@@ -33,7 +33,16 @@ test('a forced initialisation without the pool is found by the subnet of a new n
   await recordFault(report, 'new networks from pool', 'the swarm has lost its address pool');
   expect(resultOf(report, 'new networks from pool')).toMatchObject({
     result: 'fail',
-    differences: [expect.stringMatching(/expected a \/26 of 10\.77\.0\.0\/16, got 10\.\d+\.\d+\.\d+\/24$/)],
+    reasons: [
+      {
+        code: 'subnet-outside-pool',
+        params: {
+          subnetSize: 26,
+          pools: ['10.77.0.0/16'],
+          subnet: expect.stringMatching(/^10\.\d+\.\d+\.\d+\/24$/),
+        },
+      },
+    ],
   });
   // The networks that existed are as they were.
   expect(resultOf(report, 'inventory matches')).toMatchObject({ result: 'pass' });

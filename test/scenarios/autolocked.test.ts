@@ -7,6 +7,7 @@ import { Notes } from '../../fixtures/notes/notes.ts';
 import { methods, type Method, type Swarm } from '../../src/index.ts';
 import type { Plan } from '../../src/drill/plan.ts';
 import { outcome, resultOf } from '../support/control.ts';
+import { codesOf } from '../support/findings.ts';
 import { recordFault } from '../support/record-fault.ts';
 
 const archive = methods.volumeArchive();
@@ -43,7 +44,7 @@ test("adds the forced initialisation of Docker's guide to the unlock, which lock
   expect(resultOf(report, 'naive step')).toMatchObject({ result: 'pass' });
   expect(resultOf(report, 'swarm locked')).toMatchObject({
     result: 'fail',
-    differences: ['manager-1: expected its swarm to be active, it is inactive'],
+    reasons: [{ code: 'manager-not-active', subject: 'manager-1', params: { state: 'inactive' } }],
   });
   expect(report.verdict).toBe('not-recovered');
 });
@@ -55,10 +56,8 @@ test('leaves autolock off after the recovery of several managers', async () => {
     ),
   );
   await recordFault(report, 'swarm locked', 'autolock is off after the restore');
-  expect(resultOf(report, 'swarm locked')).toMatchObject({
-    result: 'fail',
-    differences: expect.arrayContaining(['expected autolock on, got off']),
-  });
+  expect(resultOf(report, 'swarm locked')).toMatchObject({ result: 'fail' });
+  expect(codesOf(resultOf(report, 'swarm locked'))).toContain('autolock-off');
   await recordFault(report, 'unlock key as expected', 'autolock is off after the restore');
   expect(resultOf(report, 'unlock key as expected')).toMatchObject({ result: 'fail' });
   expect(report.verdict).toBe('not-recovered');

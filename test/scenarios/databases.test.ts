@@ -17,8 +17,9 @@ import walGap from '../../drills/wal-gap.drill.ts';
 import { Ledger, ledger } from '../../fixtures/ledger/ledger.ts';
 import { type Sessions } from '../../fixtures/sessions/sessions.ts';
 import { postgresBaseBackup, volumeArchive } from '../../src/pipeline/backup/methods/methods.ts';
+import { above } from '../support/expected-finding.ts';
 import { copiedSnapshot, plainDump, tornCopy } from '../support/naive-methods.ts';
-import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
+import { differencesOf, failedChecks, findingsOf, naive } from '../support/scenario.ts';
 
 const shopOf = (seeded: Seeded): Ledger => (seeded as unknown as { shop: Ledger }).shop;
 
@@ -161,10 +162,19 @@ test('takes a server that an upgrade has started next to its volume for healthy'
   expect(failedChecks(report)).toEqual(
     expect.arrayContaining(['sentinel from before the backup present', 'data in named volumes']),
   );
-  expect(differencesOf(report, 'data in named volumes')).toEqual([
-    expect.stringMatching(
-      /^ledger_database\.1: \/var\/lib\/postgresql\/18\/docker\/.* and \d+ more: written outside/,
-    ),
+  expect(findingsOf(report, 'data in named volumes')).toMatchObject([
+    {
+      code: 'data-outside-volumes',
+      subject: 'ledger_database.1',
+      params: {
+        paths: [
+          expect.stringMatching(/^\/var\/lib\/postgresql\/18\/docker\//),
+          expect.any(String),
+          expect.any(String),
+        ],
+        more: above(0),
+      },
+    },
   ]);
   expect(report.verdict).toBe('not-recovered');
 });

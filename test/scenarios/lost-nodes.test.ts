@@ -49,7 +49,7 @@ test('manager disk lost: a new task has a placeholder instead of its secret', as
   await recordFault(report, check, 'the service was updated with a placeholder for its secret');
   expect(resultOf(report, check)).toMatchObject({
     result: 'fail',
-    differences: [expect.stringContaining('notes_key')],
+    reasons: [{ code: 'mounted-file-changed', subject: expect.stringContaining('notes_key') }],
   });
 });
 

@@ -2,6 +2,7 @@
 // who restore the files where they were, and don't stop the service, get an empty shop that runs.
 import { expect, inject, test } from 'vitest';
 import { checks, disasters, drill, methods, recoveries, stack } from 'swarm-drill';
+import { codesOf } from '../support/findings.ts';
 import { failedChecks } from '../support/scenario.ts';
 import { outcome, resultOf } from '../support/control.ts';
 
@@ -57,6 +58,6 @@ test('a drill that shows the trap is green, and compares with what was there at 
 test('the same drill is red when the uploads do come back', async () => {
   const report = await outcome(() => rehearsal({ byHand: false }));
   expect(failedChecks(report)).toEqual(NOT_BACK.map((name) => `${name} (must differ)`).toReversed());
-  expect(resultOf(report, 'uploads: files match (must differ)').detail).toMatch(/all equal/);
+  expect(codesOf(resultOf(report, 'uploads: files match (must differ)'))).toEqual(['equal-but-must-differ']);
   expect(report.verdict).toBe('not-recovered');
 });

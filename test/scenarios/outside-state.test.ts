@@ -8,6 +8,8 @@ import { noCertificates } from '../../drills/partial-swarm-directory.drill.ts';
 import stackRemoved from '../../drills/stack-removed.drill.ts';
 import { notes, Notes } from '../../fixtures/notes/notes.ts';
 import { artifact, outcome, resultOf } from '../support/control.ts';
+import { expectFinding } from '../support/expected-finding.ts';
+import { reasonsOf } from '../support/findings.ts';
 
 test('stack removed: a work tree that is ahead is other code, and a subnet that it does not name is another one', async () => {
   const report = await outcome(() => ({
@@ -24,12 +26,16 @@ test('stack removed: a work tree that is ahead is other code, and a subnet that 
       return restored;
     },
   }));
-  expect(resultOf(report, 'inventory matches')).toMatchObject({
-    result: 'fail',
-    differences: expect.arrayContaining([
-      expect.stringContaining('RestartPolicy.Delay'),
-      expect.stringContaining('networks: notes_notes.IPAM.Config'),
-    ]),
+  const check = resultOf(report, 'inventory matches');
+  expect(check.result).toBe('fail');
+  expectFinding(reasonsOf(check), {
+    code: 'inventory-object-changed',
+    params: { field: expect.stringContaining('RestartPolicy.Delay') },
+  });
+  expectFinding(reasonsOf(check), {
+    code: 'inventory-object-changed',
+    subject: 'notes_notes',
+    params: { kind: 'networks', field: expect.stringMatching(/^\.IPAM\.Config/) },
   });
 });
 
@@ -119,12 +125,14 @@ test('outside of raft: a comparison of what raft has is green without the host',
     ],
   }));
   expect(resultOf(report, 'raft matches').result).toBe('pass');
-  expect(resultOf(report, 'inventory matches')).toMatchObject({
-    result: 'fail',
-    differences: expect.arrayContaining([
-      expect.stringContaining('local networks: office'),
-      expect.stringContaining('containers outside of Swarm'),
-      expect.stringContaining('daemon configuration'),
-    ]),
+  const check = resultOf(report, 'inventory matches');
+  expect(check.result).toBe('fail');
+  expectFinding(reasonsOf(check), {
+    code: 'inventory-object-missing',
+    subject: expect.stringMatching(/^office/),
+    params: { kind: 'local networks' },
   });
+  expect(reasonsOf(check).map(({ params }) => params['kind'])).toEqual(
+    expect.arrayContaining(['containers outside of Swarm', 'daemon configuration']),
+  );
 });

@@ -11,7 +11,7 @@ import drill from '../../drills/rebuilt-secrets.drill.ts';
 import { notes } from '../../fixtures/notes/notes.ts';
 import type { Volume } from '../../src/lab/containers/volume.ts';
 import type { Kept } from '../../src/lab/vault/vault.ts';
-import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
+import { failedChecks, findingsOf, naive } from '../support/scenario.ts';
 
 test('creates secrets from what inspect returns: the name, and a placeholder for the value', async () => {
   const report = await naive(drill, {
@@ -31,8 +31,8 @@ test('creates secrets from what inspect returns: the name, and a placeholder for
   });
   expect(failedChecks(report)).toContain('mounted files match');
   expect(failedChecks(report)).not.toContain('inventory matches');
-  expect(differencesOf(report, 'mounted files match')).toEqual([
-    'mounted file: /run/secrets/notes_key in notes_pad: its content has changed',
+  expect(findingsOf(report, 'mounted files match')).toMatchObject([
+    { code: 'mounted-file-changed', subject: '/run/secrets/notes_key in notes_pad' },
   ]);
   expect(report.verdict).toBe('not-recovered');
 });

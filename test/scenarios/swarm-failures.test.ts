@@ -38,7 +38,13 @@ test('damaged log: asks only whether the engine answers', async () => {
   await recordFault(report, 'nodes active', 'the engine of one manager can not read its swarm state');
   expect(resultOf(report, 'nodes active')).toMatchObject({
     result: 'fail',
-    differences: [expect.stringMatching(/^manager-3: expected active, got error .*(WAL|raft)/)],
+    reasons: [
+      {
+        code: 'node-not-active',
+        subject: 'manager-3',
+        params: { state: 'error', error: expect.stringMatching(/WAL|raft/) },
+      },
+    ],
   });
   expect(report.verdict).toBe('not-recovered');
 });
@@ -58,7 +64,13 @@ test('full disk: frees space, and only starts the manager again', async () => {
   }));
   expect(resultOf(report, 'nodes active')).toMatchObject({
     result: 'fail',
-    differences: [expect.stringMatching(/^manager-3: expected active, got error /)],
+    reasons: [
+      {
+        code: 'node-not-active',
+        subject: 'manager-3',
+        params: { state: 'error', error: expect.stringMatching(/./) },
+      },
+    ],
   });
   expect(report.verdict).toBe('not-recovered');
 });
@@ -129,7 +141,13 @@ test('expired certificates: the check sees a certificate that was not renewed', 
   await recordFault(report, 'certificates valid', 'a node has an expired certificate');
   expect(resultOf(report, 'certificates valid')).toMatchObject({
     result: 'fail',
-    differences: [expect.stringMatching(/^manager-1: its certificate has expired on 2020-/)],
+    reasons: [
+      {
+        code: 'node-certificate-expired',
+        subject: 'manager-1',
+        params: { expiredAt: expect.stringMatching(/^2020-/) },
+      },
+    ],
   });
   expect(report.verdict).toBe('not-recovered');
 });
@@ -146,7 +164,7 @@ test('hot copy: an idle swarm proves nothing about a hot copy', async () => {
   }));
   expect(resultOf(report, 'changes from before the copy present')).toMatchObject({
     result: 'unproven',
-    detail: 'there was nothing to compare',
+    reasons: [{ code: 'nothing-to-compare' }],
   });
   expect(report.verdict).toBe('inconclusive');
 });

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Swarm } from 'swarm-drill';
 import { rescheduled, totalLoss } from '../../drills/unpinned-service.drill.ts';
 import { Notes, notes } from '../../fixtures/notes/notes.ts';
+import { findingOf } from '../support/findings.ts';
 import { failedChecks, naive } from '../support/scenario.ts';
 
 /** What a fresh, empty volume looks like: the service runs, accepts writes, and has nothing from before. */
@@ -36,8 +37,9 @@ test('restores the volume to the node that had it, while the service runs on ano
     },
   });
   expect(failedChecks(report)).toEqual(expect.arrayContaining([...EMPTY, 'mounted volumes match']));
-  expect(report.checks.flatMap(({ differences }) => differences)).toContainEqual(
-    expect.stringMatching(/exists on 2 nodes \(1 before\)/),
-  );
+  expect(findingOf(report, 'mounted-volume-on-more-nodes').params).toMatchObject({
+    nodes: 2,
+    nodesBefore: 1,
+  });
   expect(report.verdict).toBe('not-recovered');
 });

@@ -24,7 +24,13 @@ test('a restore on the version that made the backup does not prove the upgrade',
   await recordFault(report, 'nodes run engine', 'the restore ran on the old version of the engine');
   expect(resultOf(report, 'nodes run engine')).toMatchObject({
     result: 'fail',
-    differences: [expect.stringMatching(/^manager-1: expected engine 28\.5, got 20\.10\./)],
+    reasons: [
+      {
+        code: 'engine-version-wrong',
+        subject: 'manager-1',
+        params: { expected: '28.5', version: expect.stringMatching(/^20\.10\./) },
+      },
+    ],
   });
   expect(report.checks.filter(({ result }) => result === 'fail').map(({ name }) => name)).toEqual([
     'nodes run engine',

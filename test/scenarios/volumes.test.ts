@@ -9,8 +9,9 @@ import { MISTYPED_PATH, NOTES_DIRECTORY } from '../../fixtures/notes/variants.ts
 import { dataInVolumes } from '../../src/pipeline/verify/baseline/checks.ts';
 import type { Volume } from '../../src/lab/containers/volume.ts';
 import { volumeArchive } from '../../src/pipeline/backup/methods/volume/volume-archive.ts';
+import { expectFinding } from '../support/expected-finding.ts';
 import { helperTar } from '../support/naive-methods.ts';
-import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
+import { failedChecks, findingsOf, naive } from '../support/scenario.ts';
 
 const LOST = ['sentinel from before the backup present', 'notes match'];
 const running = (swarm: Swarm) => ({ swarm, pad: new Notes(swarm), app: new Notes(swarm) });
@@ -56,9 +57,11 @@ test('restores into a volume of the short name, next to the one that the service
     },
   });
   expect(failedChecks(report)).toEqual(expect.arrayContaining([...LOST, 'inventory matches']));
-  expect(differencesOf(report, 'inventory matches')).toContain(
-    'volumes: notes on manager-1 was not there before',
-  );
+  expectFinding(findingsOf(report, 'inventory matches'), {
+    code: 'inventory-object-unexpected',
+    subject: 'notes on manager-1',
+    params: { kind: 'volumes' },
+  });
 });
 
 test('scales a service up whose volume was pruned', async () => {
@@ -84,8 +87,12 @@ test('scales a service up that had its data in a volume without a name', async (
     },
   });
   expect(failedChecks(report)).toEqual(expect.arrayContaining([...LOST, 'data in named volumes']));
-  expect(differencesOf(report, 'data in named volumes')).toEqual([
-    expect.stringContaining(`notes_pad.1: ${NOTES_DIRECTORY} is an anonymous volume, with 1 file`),
+  expect(findingsOf(report, 'data in named volumes')).toMatchObject([
+    {
+      code: 'data-in-anonymous-volume',
+      subject: 'notes_pad.1',
+      params: { path: NOTES_DIRECTORY, entries: 1 },
+    },
   ]);
 });
 
@@ -103,8 +110,12 @@ test('mounts a volume at a mistyped path, and archives that', async () => {
     },
   });
   expect(found).toMatchObject({
-    differences: [
-      expect.stringMatching(/^notes_pad\.1: \/srv\/notes\/notes\.txt: written outside of every volume/),
+    reasons: [
+      {
+        code: 'data-outside-volumes',
+        subject: 'notes_pad.1',
+        params: { paths: ['/srv/notes/notes.txt'], more: 0 },
+      },
     ],
   });
   expect(report).toMatchObject({

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import drill from '../../drills/wrong-owner.drill.ts';
 import { helperTar } from '../support/naive-methods.ts';
 import type { Notes } from '../../fixtures/notes/notes.ts';
-import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
+import { failedChecks, findingsOf, naive } from '../support/scenario.ts';
 
 const backedUpWith = (method: ReturnType<typeof helperTar>) =>
   naive(drill, {
@@ -15,9 +15,10 @@ const backedUpWith = (method: ReturnType<typeof helperTar>) =>
 test('restores everything in a directory, and not the directory', async () => {
   const report = await backedUpWith(helperTar('*'));
   expect(failedChecks(report)).toEqual(['mounted volumes match']);
-  expect(differencesOf(report, 'mounted volumes match')).toEqual([
-    'notes_pad.1: /srv/notes: owner of its root directory: expected 1000:1000, got 0:0',
-    "notes_pad.1: /srv/notes: the service's user can't create files in its root directory",
+  const subject = 'notes_pad.1: /srv/notes';
+  expect(findingsOf(report, 'mounted volumes match')).toMatchObject([
+    { code: 'mounted-volume-owner-changed', subject, params: { before: '1000:1000', now: '0:0' } },
+    { code: 'mounted-volume-root-unwritable', subject },
   ]);
   expect(report.verdict).toBe('not-recovered');
 });

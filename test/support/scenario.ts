@@ -1,7 +1,9 @@
 // Drills of single failures with the recovery or the check that people get wrong: they must come out red, by the intended check.
 import type { Plan, Rehearsal } from '../../src/drill/plan.ts';
+import type { Reason } from '../../src/model/finding.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { outcome, type InVault } from './control.ts';
+import { reasonsOf } from './findings.ts';
 
 /** Runs the drill with some of its functions replaced. @param changes or what makes them, given a shell in the vault */
 export const naive = (
@@ -14,6 +16,10 @@ export const naive = (
 export const failedChecks = ({ checks }: Report): string[] =>
   checks.filter(({ result }) => result === 'fail').map(({ name }) => name);
 
-/** Returns the differences that the check of that name found. */
+/** Returns the findings of the check of that name. */
+export const findingsOf = ({ checks }: Report, name: string): Reason[] =>
+  reasonsOf(checks.find((check) => check.name === name));
+
+/** Returns the differences that the check of that name found, for texts without a code. */
 export const differencesOf = ({ checks }: Report, name: string): readonly string[] =>
   checks.find((check) => check.name === name)?.differences ?? [];

@@ -1,5 +1,6 @@
 // A real DokuWiki, backed up with tar. It has no database.
 import { DOKUWIKI } from '../dokuwiki/dokuwiki.ts';
+import { missingDirectory, missingPath, outdatedFiles, undeclaredVolume } from './support/findings.ts';
 import { testWithManifest } from './support/suite.ts';
 
 testWithManifest({
@@ -8,21 +9,21 @@ testWithManifest({
   faults: {
     'an excluded subdirectory': {
       job: ['exclude', 'data/attic'],
-      reason: /the directory storage\/data\/… is missing/,
+      finding: missingDirectory('storage/data/…'),
       path: 'data/attic',
     },
     'files that are three weeks old': {
       job: ['stale_files'],
-      reason: /in storage\/data are missing or outdated/,
+      finding: outdatedFiles('storage/data'),
     },
     'a missing key file': {
       job: ['exclude', 'data/meta/_htcookiesalt*'],
-      reason: /storage\/data\/… is missing/,
+      finding: missingPath('storage/data/…'),
       path: '_htcookiesalt',
     },
     'an undeclared volume': {
       job: ['undeclared_volume', 'dokuwiki', '/storage', 'data/media'],
-      reason: /the volume dokuwiki_moved is not restored/,
+      finding: undeclaredVolume('dokuwiki_moved'),
     },
   },
 });

@@ -1,5 +1,12 @@
 // A real Gitea on Postgres, backed up with restic.
 import { GITEA } from '../gitea/gitea.ts';
+import {
+  MISSING_ROWS,
+  missingDirectory,
+  missingPath,
+  outdatedFiles,
+  undeclaredVolume,
+} from './support/findings.ts';
 import { testWithManifest } from './support/suite.ts';
 
 testWithManifest({
@@ -8,22 +15,22 @@ testWithManifest({
   faults: {
     'an excluded subdirectory': {
       job: ['exclude', 'gitea/attachments'],
-      reason: /the directory \.\/gitea\/gitea\/… is missing/,
+      finding: missingDirectory('./gitea/gitea/…'),
       path: 'gitea/attachments',
     },
     'files that are three weeks old': {
       job: ['stale_files'],
-      reason: /in \.\/gitea are missing or outdated/,
+      finding: outdatedFiles('./gitea'),
     },
     'a missing key file': {
       job: ['exclude', '**/*.pem'],
-      reason: /\.\/gitea\/gitea\/… is missing/,
+      finding: missingPath('./gitea/gitea/…'),
       path: 'gitea/jwt',
     },
-    'the dump of another database': { job: ['other_database'], reason: /table \w+ \(db\): .*production had/ },
+    'the dump of another database': { job: ['other_database'], finding: MISSING_ROWS },
     'an undeclared volume': {
       job: ['undeclared_volume', 'server', '/data', 'git/repositories'],
-      reason: /the volume gitea_moved is not restored/,
+      finding: undeclaredVolume('gitea_moved'),
     },
   },
 });

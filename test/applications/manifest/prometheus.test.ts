@@ -1,5 +1,6 @@
 // A real Prometheus, backed up with restic. It has no key file and no dump.
 import { PROMETHEUS_IMAGE } from '../prometheus/image.ts';
+import { missingDirectory, outdatedFiles, undeclaredVolume } from './support/findings.ts';
 import { testWithManifest } from './support/suite.ts';
 
 testWithManifest({
@@ -8,11 +9,11 @@ testWithManifest({
   tool: 'restic',
   fillIn: { 'TODO-page': 'api/v1/label/__name__/values', 'TODO-text': 'humidity' },
   faults: {
-    'an excluded subdirectory': { job: ['exclude', 'wal'], reason: /the directory tsdb\/wal is missing/ },
-    'files that are three weeks old': { job: ['stale_files'], reason: /in tsdb are missing or outdated/ },
+    'an excluded subdirectory': { job: ['exclude', 'wal'], finding: missingDirectory('tsdb/wal') },
+    'files that are three weeks old': { job: ['stale_files'], finding: outdatedFiles('tsdb') },
     'an undeclared volume': {
       job: ['undeclared_volume', 'prometheus', '/prometheus', 'wal'],
-      reason: /the volume prometheus_moved is not restored/,
+      finding: undeclaredVolume('prometheus_moved'),
     },
   },
 });

@@ -1,4 +1,5 @@
 // A real Synapse on SQLite, whose database restic copies while it is open.
+import { expect } from 'vitest';
 import { SYNAPSE_IMAGE } from '../synapse/image.ts';
 import { testWithManifest } from './support/suite.ts';
 
@@ -10,5 +11,16 @@ testWithManifest({
   overrides: "unset -f dump; database='{ name: sqlite3, args: { database: /data/homeserver.db } }'",
   nights: 1,
   fillIn: { 'TODO-page': '_matrix/client/v3/profile/@owner:matrix.test', 'TODO-text': 'displayname' },
-  faults: { 'a database without its WAL': { job: ['exclude', 'homeserver.db-*'], reason: /rows/ } },
+  faults: {
+    'a database without its WAL': {
+      job: ['exclude', 'homeserver.db-*'],
+      finding: {
+        code: expect.toBeOneOf([
+          'fewer-rows-than-production',
+          'production-table-missing',
+          'production-database-missing',
+        ]),
+      },
+    },
+  },
 });

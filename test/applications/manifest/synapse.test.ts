@@ -1,6 +1,7 @@
 // A real Synapse on Postgres, backed up with restic.
 import { POSTGRES_IMAGE } from '../gitea/image.ts';
 import { SYNAPSE_IMAGE } from '../synapse/image.ts';
+import { MISSING_ROWS, missingDirectory, outdatedFiles, undeclaredVolume } from './support/findings.ts';
 import { testWithManifest } from './support/suite.ts';
 
 testWithManifest({
@@ -11,21 +12,21 @@ testWithManifest({
   faults: {
     'an excluded subdirectory': {
       job: ['exclude', 'media_store/local_content'],
-      reason: /the directory \.\/data\/media_store\/… is missing/,
+      finding: missingDirectory('./data/media_store/…'),
       path: 'media_store/local_content',
     },
     'files that are three weeks old': {
       job: ['stale_files'],
-      reason: /in \.\/data\/media_store are missing or outdated/,
+      finding: outdatedFiles('./data/media_store'),
     },
     'a missing key file': {
       job: ['exclude', '*.key'],
-      reason: /file \.\/data\/matrix\.test\.signing\.key is missing/,
+      finding: { code: 'production-secret-file-missing', params: { path: './data/matrix.test.signing.key' } },
     },
-    'the dump of another database': { job: ['other_database'], reason: /table \w+ \(db\): .*production had/ },
+    'the dump of another database': { job: ['other_database'], finding: MISSING_ROWS },
     'an undeclared volume': {
       job: ['undeclared_volume', 'synapse', '/data', 'media_store'],
-      reason: /the volume synapse_moved is not restored/,
+      finding: undeclaredVolume('synapse_moved'),
     },
   },
 });

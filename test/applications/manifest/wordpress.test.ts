@@ -1,6 +1,13 @@
 // A real WordPress on MariaDB, backed up with restic.
 import { MARIADB_IMAGE } from '../mediawiki/image.ts';
 import { WORDPRESS_IMAGE } from '../wordpress/image.ts';
+import {
+  MISSING_ROWS,
+  missingDirectory,
+  missingPath,
+  outdatedFiles,
+  undeclaredVolume,
+} from './support/findings.ts';
 import { testWithManifest } from './support/suite.ts';
 
 testWithManifest({
@@ -11,18 +18,18 @@ testWithManifest({
   faults: {
     'an excluded subdirectory': {
       job: ['exclude', 'wp-content/uploads'],
-      reason: /the directory site\/wp-content\/… is missing/,
+      finding: missingDirectory('site/wp-content/…'),
       path: 'wp-content/uploads',
     },
     'files that are three weeks old': {
       job: ['stale_files'],
-      reason: /in site\/wp-content\/… are missing or outdated/,
+      finding: outdatedFiles('site/wp-content/…'),
     },
-    'a missing key file': { job: ['exclude', 'wp-config.php'], reason: /site\/wp-config\.php is missing/ },
-    'the dump of another database': { job: ['other_database'], reason: /table \w+ \(db\): .*production had/ },
+    'a missing key file': { job: ['exclude', 'wp-config.php'], finding: missingPath('site/wp-config.php') },
+    'the dump of another database': { job: ['other_database'], finding: MISSING_ROWS },
     'an undeclared volume': {
       job: ['undeclared_volume', 'wordpress', '/var/www/html', 'wp-content/uploads'],
-      reason: /the volume wordpress_moved is not restored/,
+      finding: undeclaredVolume('wordpress_moved'),
     },
   },
 });

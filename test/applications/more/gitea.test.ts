@@ -5,6 +5,7 @@ import { cutPack, newerDatabase, wrongSecretKey, zeros } from '../gitea/damages.
 import { GITEA } from '../gitea/gitea.ts';
 import { cutPictures, staleFiles } from '../support/damages.ts';
 import { firstNight, Project } from '../support/project.ts';
+import { above, allFilledWithNulls, expectVerdict } from '../../support/expected-finding.ts';
 
 test('recovers from a good backup, and from that of the next night', async () => {
   await using project = await Project.open(GITEA);
@@ -20,7 +21,10 @@ test('shows a wrong SECRET_KEY to an expectation that signs in, which the right 
     http: ':3000/api/v1/repos/owner/project-0/hooks',
     headers: { Authorization },
   });
-  expect(await project.drill()).toMatch(/^not-recovered: .*\/hooks.*status 500/);
+  expectVerdict(await project.drillForReport(), 'not-recovered', {
+    code: 'expectation-not-met',
+    params: { claim: expect.stringContaining('/hooks'), result: expect.stringContaining('status 500') },
+  });
 
   await project.backUp('next');
   expect(await project.drill()).toMatch(/^recovered/);
@@ -30,16 +34,37 @@ test.each([
   [
     'files that are three weeks older than the rows',
     staleFiles,
-    /^not-recovered: the newest 46 of 75 files referenced by column attachment\.uuid are missing/,
+    {
+      code: 'newest-referenced-files-missing',
+      params: { column: 'attachment.uuid', missingFiles: 46, referencedFiles: 75 },
+    },
   ],
-  ['files of zeros', zeros, /^not-recovered: .* in "\.\/gitea" are filled with null bytes/],
+  [
+    'files of zeros',
+    zeros,
+    {
+      code: expect.toBeOneOf(['files-damaged', 'git-repositories-damaged']),
+      subject: './gitea',
+      params: allFilledWithNulls(),
+    },
+  ],
   [
     'a cut pack of git',
     cutPack,
-    /^not-recovered: 1 of 5 git repositories .* is damaged, according to git fsck/,
+    { code: 'git-repositories-damaged', params: { damaged: 1, read: 5, filledWithNulls: 0 } },
   ],
-  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures .* are truncated/],
-  ['the database of a newer version', newerDatabase, /^not-recovered: .*Your database .* is for a newer/],
-])('is not green with %s, and says why', async (_, damage, reason) => {
-  expect(await firstNight(GITEA, damage)).toMatch(reason);
+  [
+    'a tenth of the pictures cut',
+    cutPictures,
+    { code: 'files-damaged', params: { kind: 'picture', damaged: above(1), filledWithNulls: 0 } },
+  ],
+])('is not green with %s, and says why', async (_, damage, finding) => {
+  expectVerdict(await firstNight(GITEA, damage), 'not-recovered', finding);
+});
+
+test('is not green with the database of a newer version, and quotes the log of Gitea', async () => {
+  expect(await firstNight(GITEA, newerDatabase)).toMatchObject({
+    verdict: 'not-recovered',
+    reason: expect.stringMatching(/Your database .* is for a newer/),
+  });
 });

@@ -26,13 +26,14 @@ export async function initDrill(cwd: string, application: Omit<Application, 'bac
   await writeFile(file, `${drill}images: ${await imageArchive(application)}\n`);
 }
 
-/** @returns `outcome` is `verdict: reason` */
+/** @returns `outcome` is `verdict: reason`, and `json` the text of the report */
 export async function runDrill(cwd: string, name: string, ...options: string[]) {
   const { all } = await execa(process.execPath, [MAIN, 'run', ...options], { cwd, reject: false, all: true });
-  const report = await readFile(join(cwd, 'reports/latest', name, 'report.json'), 'utf8').catch(
+  const json = await readFile(join(cwd, 'reports/latest', name, 'report.json'), 'utf8').catch(
     (cause: unknown) => {
       throw new Error(`the drill has no report:\n${all}`, { cause });
     },
   );
-  return { outcome: outcome(JSON.parse(report) as Report), output: all, report };
+  const report = JSON.parse(json) as Report;
+  return { outcome: outcome(report), output: all, report, json };
 }

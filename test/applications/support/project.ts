@@ -3,6 +3,7 @@ import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import type { Application } from './application.ts';
 import type { Damage } from './damages.ts';
 import { initDrill, runDrill } from './drill.ts';
@@ -59,6 +60,11 @@ export class Project implements AsyncDisposable {
     return (await runDrill(this.path, this.#application.name)).outcome;
   }
 
+  /** The same, but returns the whole report. */
+  async drillForReport(): Promise<Report> {
+    return (await runDrill(this.path, this.#application.name)).report;
+  }
+
   async #writeClone(): Promise<void> {
     await mkdir(this.path);
     const compose = join(import.meta.dirname, '..', this.#application.name, 'compose.yml');
@@ -71,8 +77,8 @@ export class Project implements AsyncDisposable {
   }
 }
 
-/** Returns the outcome of a project's first drill: nothing is known of earlier nights, and the store has one backup. */
-export async function firstNight(application: Application, damage?: Damage): Promise<string> {
+/** Returns the report of a project's first drill: nothing is known of earlier nights, and the store has one backup. */
+export async function firstNight(application: Application, damage?: Damage): Promise<Report> {
   await using project = await Project.open(application, damage);
-  return await project.drill();
+  return await project.drillForReport();
 }

@@ -9,6 +9,8 @@ import { waitUntil } from '../../../src/support/poll.ts';
 import { readProgress } from '../../../src/lab/swarm/service/task-progress.ts';
 import type { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
+import { expectFinding } from '../../support/expected-finding.ts';
+import { reasonsOf } from '../../support/findings.ts';
 import {
   findingOf,
   inVolume,
@@ -105,9 +107,13 @@ test.for([
       const progress = await readProgress((await site.swarm.manager()).engine);
       return progress.some(({ failed }) => failed.length > 0) ? { done: true } : { notYet: 'it runs' };
     });
-    const { result, differences } = await runCheck(tasksRunning(site.swarm));
-    expect(result).toBe('fail');
-    expect(differences.join('\n')).toMatch(/broken runs 0 of 1 tasks.*non-zero exit \(3\)/);
+    const check = await runCheck(tasksRunning(site.swarm));
+    expect(check.result).toBe('fail');
+    expectFinding(reasonsOf(check), {
+      code: 'service-lacks-tasks',
+      subject: 'broken',
+      params: { difference: expect.stringMatching(/runs 0 of 1 tasks.*non-zero exit \(3\)/) },
+    });
   });
 });
 

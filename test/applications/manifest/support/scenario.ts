@@ -1,4 +1,5 @@
 // Describes an application for these tests. To add one, write its image and compose file, production/<name>.sh and <name>.test.ts.
+import type { ExpectedFinding } from '../../../support/expected-finding.ts';
 import type { Application } from '../../support/application.ts';
 
 /** A faulty backup job, and what its first drill has to say. */
@@ -8,8 +9,8 @@ export interface Fault {
     | readonly ['exclude', pattern: string]
     | readonly ['stale_files' | 'other_database']
     | readonly ['undeclared_volume', service: string, mount: string, directory: string];
-  /** Matches the first sentence of the verdict. */
-  readonly reason: RegExp;
+  /** The reason for the verdict. */
+  readonly finding: ExpectedFinding;
   /** A path below a top directory: `--in-full` names it, and the report doesn't. */
   readonly path?: string;
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { expectVerdict } from '../../../support/expected-finding.ts';
 import { needs } from '../../../support/needs.ts';
 import { replaceIn } from '../../support/damages.ts';
 import { initDrill, runDrill } from '../../support/drill.ts';
@@ -25,12 +26,11 @@ export function testWithManifest(scenario: Scenario): void {
     test(`is red on a first night with ${title}`, options, async () => {
       // Expectations that hold would only cost a second start on empty volumes. With another database, they may compete for the first sentence.
       const drill = await openProject(scenario, { hasExpectations: fault.job[0] === 'other_database' });
-      const { outcome, report, inFull } = await drill(repositoryOf(fault));
-      expect(outcome).toMatch(/^not-recovered: /);
-      expect(outcome.split('. ')[0]).toMatch(fault.reason);
+      const { report, json, inFull } = await drill(repositoryOf(fault));
+      expectVerdict(report, 'not-recovered', fault.finding);
       if (fault.path === undefined) return;
       expect(inFull).toContain(fault.path);
-      expect(report).not.toContain(fault.path);
+      expect(json).not.toContain(fault.path);
     });
 }
 

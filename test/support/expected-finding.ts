@@ -1,0 +1,48 @@
+// Expected findings for tables of cases, and for controls, which record a match before they assert it.
+import { expect } from 'vitest';
+import type { Reason } from '../../src/model/finding.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { reasonsOf } from './findings.ts';
+
+/** A part of a finding, as `toMatchObject` takes it. */
+export interface ExpectedFinding {
+  readonly code: string;
+  readonly subject?: string;
+  readonly params?: object;
+}
+
+export const above = (least: number): number =>
+  expect.toSatisfy((number: number) => number > least) as number;
+
+/** Parameters of `files-damaged`. */
+export const allFilledWithNulls = (kind?: string): object =>
+  expect.toSatisfy(
+    (params: Reason['params']) =>
+      params['filledWithNulls'] === params['damaged'] && (kind === undefined || params['kind'] === kind),
+  ) as object;
+
+export const hasFinding = (findings: readonly Reason[], expected: ExpectedFinding): boolean =>
+  findings.some((finding) => {
+    try {
+      expect(finding).toMatchObject(expected);
+      return true;
+    } catch {
+      return false;
+    }
+  });
+
+export function expectFinding(findings: readonly Reason[], expected: ExpectedFinding, note = ''): void {
+  // With a single candidate, a failure shows what differs.
+  if (findings.length === 1) expect(findings[0], note).toMatchObject(expected);
+  const message = `expected ${JSON.stringify(expected)} among ${JSON.stringify(findings, undefined, 1)}`;
+  expect(hasFinding(findings, expected), `${note}\n${message}`).toBe(true);
+}
+
+/** Expects the verdict, and that its reason shows the finding. */
+export function expectVerdict(report: Report, verdict: Report['verdict'], expected: ExpectedFinding): void {
+  expect(report.verdict, report.reason).toBe(verdict);
+  expectFinding(findingsInReason(report), expected, report.reason);
+}
+
+export const findingsInReason = (report: Report): Reason[] =>
+  reasonsOf(report).filter(({ text }) => report.reason.includes(text));
