@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { MAIN } from '../support/program.ts';
-import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 import { codesOf } from '../support/findings.ts';
 import { describeFailure, withLastLine } from '../../src/pipeline/verify/checks/wording/own-tests.ts';
 

@@ -8,7 +8,7 @@ import type { Report } from '../../src/pipeline/report/schema.ts';
 import { createJobProject } from '../support/job-project.ts';
 import { MAIN } from '../support/program.ts';
 import { SLOW_START, slowService, STARTS } from '../support/slow-service.ts';
-import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 
 const { home, write } = await createJobProject();
 const web = { ...slowService, volumes: ['media:/media', 'backups:/backups'] };

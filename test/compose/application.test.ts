@@ -10,7 +10,7 @@ import { daysAgo, Shop } from '../own-backup/support/shop.ts';
 import { MAIN } from '../support/program.ts';
 import { app, files, NOTE, project } from './support/application.ts';
 import { outcome, type Project, writeFiles, writeProject } from './support/projects.ts';
-import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 import { findingOf } from '../support/findings.ts';
 
 const shop = await Shop.open();

@@ -7,7 +7,7 @@ import { DrillRun } from '../support/drill-run.ts';
 import { VERDICT, watchDrill } from '../support/watched.ts';
 import { writeProject } from './support/projects.ts';
 import { DATED_DUMPS } from './support/single-service.ts';
-import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());

@@ -15,7 +15,7 @@ import { MAIN, swarmDrill } from '../support/program.ts';
 import { KEPT, TOKENS } from './support/keep.ts';
 import { outcome, writeProject } from './support/projects.ts';
 import { needs } from '../support/needs.ts';
-import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 import { REPLIES } from '../../src/pipeline/verify/expect/wording/replies.ts';
 
 const writeDrills = (shop: Shop): Promise<string[]> =>

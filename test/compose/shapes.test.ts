@@ -5,7 +5,7 @@ import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { outcome, writeProject } from './support/projects.ts';
 import { SHAPES } from './support/shapes.ts';
-import { expectVerdict } from '../own-backup/support/verdict.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());

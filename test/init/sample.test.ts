@@ -5,14 +5,15 @@ import { outcome } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { needs } from '../support/needs.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 import { answerInit } from './answer-init.ts';
 import { JOBS } from './jobs.ts';
 import { RUNBOOKS } from './runbooks.ts';
 
 /** These scripts do fail on a new machine: one removes a volume that is not there, and one does not wait for its server. */
-const NOT_RECOVERED: Readonly<Record<string, RegExp>> = {
-  'volume-clones': /^not-recovered: \S+, line 4: `docker volume rm/,
-  'default-argument': /^not-recovered: \S+, line 28: /,
+const NOT_RECOVERED: Readonly<Record<string, object>> = {
+  'volume-clones': { line: 4, command: expect.stringMatching(/^docker volume rm/) },
+  'default-argument': { line: 28 },
 };
 
 const chosen = process.env['ONLY']?.split(',');
@@ -49,7 +50,9 @@ describe.for(SUITES.filter(([, all]) => chosen?.some((name) => name in all) ?? t
       });
 
     test.for(cases.map(([name]) => name))('%s', (name) => {
-      expect(outcome(reports[name] as Report)).toMatch(NOT_RECOVERED[name] ?? /^recovered/);
+      const [report, params] = [reports[name] as Report, NOT_RECOVERED[name]];
+      if (params) expectVerdict(report, 'not-recovered', { code: 'runbook-command-failed', params });
+      else expect(outcome(report)).toMatch(/^recovered/);
     });
   },
 );

@@ -6,7 +6,7 @@ import { Hoster, type NewMachine } from '../restore/support/machines.ts';
 import { DB, drillWith, layOut, rentWithImages, VOLUMES, webWith } from '../restore/support/small-project.ts';
 import { needs } from '../support/needs.ts';
 import { PSQL, until } from './support/production.ts';
-import { faultsOf, like } from '../own-backup/support/verdict.ts';
+import { faultsOf, like } from '../support/expected-finding.ts';
 
 /** It empties a table at each start. Its first start leaves the last row of each database in the WAL. */
 const APPLICATION = `import os, sqlite3, sys

@@ -15,7 +15,7 @@ export interface Mistake {
   readonly wrong: string;
   /** A part of the line that is to blame, if `wrong` is not on it: the last line that has it. */
   readonly blamed?: string;
-  /** What else the reason has to say. */
+  /** What the code of the finding or the failed program has to say. */
   readonly says: RegExp;
   /** For a runbook that then hangs. */
   readonly rto?: string;
@@ -91,7 +91,7 @@ export const CASES: Readonly<Record<string, Case>> = {
       rto: '40s',
       right: 'quiz_db pg_isready',
       wrong: 'quiz-db pg_isready',
-      says: /did not end/,
+      says: /^runbook-hangs/,
     },
   },
   tabs: {

@@ -5,6 +5,7 @@ import type { Report } from '../../src/pipeline/report/schema.ts';
 import { outcome } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
+import { findingsInReason } from '../support/expected-finding.ts';
 import { CASES } from './cases.ts';
 import { writeCase, writeMistaken } from './write-case.ts';
 
@@ -37,10 +38,11 @@ describe.for(cases)('%s', ([name, { mistake }]) => {
   test(`names the line of ${mistake.kind}`, () => {
     const report = reports[`${name}-wrong`] as Report;
     const [file, line] = [basename(mistake.file), lines.get(name)];
-    const place =
-      report.runbooks?.[0]?.file === file ? `line ${line}: ` : `line \\d+: .*\\(${file}, line ${line}\\)`;
+    const params = report.runbooks?.[0]?.file === file ? { line } : { inside: `${file}, line ${line}` };
+    expect(report.verdict, report.reason).toBe('not-recovered');
     // The first line that the reason names.
-    expect(outcome(report)).toMatch(new RegExp(`^not-recovered: (?:(?!line \\d).)*${place}`));
-    expect(report.reason).toMatch(mistake.says);
+    const first = findingsInReason(report).find(({ code }) => code.startsWith('runbook-'));
+    expect(first, report.reason).toMatchObject({ params });
+    expect(`${first?.code} ${report.reason}`).toMatch(mistake.says);
   });
 });

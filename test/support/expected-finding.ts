@@ -6,7 +6,8 @@ import { reasonsOf } from './findings.ts';
 
 /** A part of a finding, as `toMatchObject` takes it. */
 export interface ExpectedFinding {
-  readonly code: string;
+  readonly code?: string;
+  readonly is?: Reason['is'];
   readonly subject?: string;
   readonly params?: object;
 }
@@ -38,11 +39,21 @@ export function expectFinding(findings: readonly Reason[], expected: ExpectedFin
   expect(hasFinding(findings, expected), `${note}\n${message}`).toBe(true);
 }
 
-/** Expects the verdict, and that its reason shows the finding. */
-export function expectVerdict(report: Report, verdict: Report['verdict'], expected: ExpectedFinding): void {
+/** Expects the verdict, and that its reason shows such a finding. Returns that finding. */
+export function expectVerdict(report: Report, verdict: Report['verdict'], expected: ExpectedFinding): Reason {
   expect(report.verdict, report.reason).toBe(verdict);
-  expectFinding(findingsInReason(report), expected, report.reason);
+  const shown = findingsInReason(report);
+  expectFinding(shown, expected, report.reason);
+  return shown.find((one) => hasFinding([one], expected)) as Reason;
 }
 
+/** The reason leaves out the output of a test suite, which follows the first line. */
 export const findingsInReason = (report: Report): Reason[] =>
-  reasonsOf(report).filter(({ text }) => report.reason.includes(text));
+  reasonsOf(report).filter(({ text }) => report.reason.includes(text.replace(/\n.*/s, '')));
+
+export const faultsOf = (source: Parameters<typeof reasonsOf>[0]): Reason[] =>
+  reasonsOf(source).filter(({ is }) => is === 'fault');
+
+/** Matches a finding in a list. Parameters that are not given may have any value. */
+export const like = ({ params = {}, ...rest }: ExpectedFinding): unknown =>
+  expect.objectContaining({ ...rest, params: expect.objectContaining(params) });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { expect } from 'vitest';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { dumpOfBlog, type Files, postgres, type Project, PYTHON, sqliteWith, WEB, web } from './projects.ts';
-import type { Expected } from '../../own-backup/support/verdict.ts';
+import type { ExpectedFinding } from '../../support/expected-finding.ts';
 import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
 
 const PICTURES = { 'media/1.jpg': 'picture 1', 'media/2.jpg': 'picture 2' };
@@ -28,7 +28,7 @@ const MIGRATE = {
 
 interface Shape extends Project {
   /** A backup that lacks something, and what the reason has to name, or its finding. */
-  readonly lacking: readonly [backup: Files, reason: RegExp | Expected];
+  readonly lacking: readonly [backup: Files, reason: RegExp | ExpectedFinding];
 }
 
 export const SHAPES: Readonly<Record<string, Shape>> = {

@@ -6,7 +6,7 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import { claimQuery } from '../../../src/pipeline/verify/expect/wording/claims.ts';
 
 describe('a drill is not recovered from', needs('restic'), () => {

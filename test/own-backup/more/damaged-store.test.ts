@@ -9,7 +9,7 @@ import { dumpOfShop } from '../support/dump.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 
 async function flipByte(file: string): Promise<void> {
   const bytes = await readFile(file);

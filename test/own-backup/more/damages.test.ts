@@ -9,7 +9,7 @@ import { type Damage, dumpOfFullShop, ROLES } from '../support/full-shop.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
-import { type Expected, faultsOf, like } from '../support/verdict.ts';
+import { type ExpectedFinding, faultsOf, like } from '../../support/expected-finding.ts';
 
 const PICTURES = 451;
 const uploads = 'srv/volumes/shop_uploads/_data';
@@ -18,7 +18,7 @@ interface Case {
   readonly dump?: Damage;
   readonly files?: (folder: string) => Promise<void>;
   /** What the drill says is missing. */
-  readonly finds: readonly Expected[];
+  readonly finds: readonly ExpectedFinding[];
   /** Further objects of the database that it names as lost. */
   readonly objects?: readonly string[];
 }

@@ -6,7 +6,7 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import { wholeOf } from '../../../src/model/finding.ts';
 
 /** Sets the database up with a table that the dump has, too, as images and mounted scripts do: with a server that only they can reach. */

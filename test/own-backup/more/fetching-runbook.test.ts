@@ -8,6 +8,7 @@ import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
+import { type ExpectedFinding, expectVerdict } from '../../support/expected-finding.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 
@@ -178,19 +179,25 @@ test('nothing is written to the real repositories', () => {
   expect(stores.after).toEqual(stores.before);
 });
 
+const failedWith = (error: string): ExpectedFinding => ({
+  code: 'runbook-command-failed',
+  params: { line: 6, error: expect.stringContaining(error) },
+});
+
 test('a folder that the server does not have is a mistake of that line', () => {
-  expect(resultOf(reports.folder)).toMatch(/^not-recovered: \S+, line 6: .*No such file or directory/);
+  expectVerdict(reports.folder, 'not-recovered', failedWith('No such file or directory'));
 });
 
 test('the password of the runbook has to be that of the real repository', () => {
-  expect(resultOf(reports.password)).toMatch(/^not-recovered: \S+, line 6: .*wrong password/);
+  expectVerdict(reports.password, 'not-recovered', failedWith('wrong password'));
 });
 
 test('a host that no entry names blames nobody', () => {
-  expect(resultOf(reports.host)).toMatch(
-    /^inconclusive: \S+, line 6: .*isolated from your network, so it cannot reach nas2$/,
-  );
-  expect(reports.host.failure?.hint).toContain('add a line under `restore` in the drill file');
+  const { advice } = expectVerdict(reports.host, 'inconclusive', {
+    code: 'runbook-needs-network',
+    params: { line: 6, host: 'nas2' },
+  });
+  expect(reports.host.failure?.hint).toContain(advice?.[0]);
 });
 
 test('a damaged pack is found when the repository is copied', () => {

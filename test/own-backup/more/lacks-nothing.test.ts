@@ -11,7 +11,7 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
-import { type Expected, expectVerdict } from '../support/verdict.ts';
+import { type ExpectedFinding, expectVerdict } from '../../support/expected-finding.ts';
 import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
 import { wholeOf } from '../../../src/model/finding.ts';
 
@@ -95,7 +95,7 @@ describe('a database', () => {
     });
   });
 
-  const lockedOut = (why: string): Expected => ({
+  const lockedOut = (why: string): ExpectedFinding => ({
     code: 'database-has-flaw',
     params: {
       flaw: expect.stringMatching(`^the service web cannot sign in with the database account "web": ${why}`),
@@ -162,7 +162,7 @@ describe('files', needs('root'), () => {
     expect(outcome(reports[name] as Report)).toMatch(/^recovered/);
   });
 
-  const unwritable = (mustWrite: boolean): Expected => ({
+  const unwritable = (mustWrite: boolean): ExpectedFinding => ({
     code: 'service-cannot-write-files',
     params: { service: 'web', user: '1000:1000', mustWrite },
   });
@@ -173,7 +173,7 @@ describe('files', needs('root'), () => {
     expect(reports['root']?.reason).toContain(wholeOf(doubt));
   });
 
-  test.for<[string, string, Report['verdict'], Expected]>([
+  test.for<[string, string, Report['verdict'], ExpectedFinding]>([
     ['of root with a database among them are of no use', 'sqlite', 'not-recovered', unwritable(true)],
     [
       'with an empty directory are not proven',

@@ -11,7 +11,7 @@ import { writeManifestOf } from '../../support/manifest-of.ts';
 import { needs } from '../../support/needs.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1';
 const VOLUMES = ['uploads', 'themes'];

@@ -10,7 +10,7 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { ROOT } from '../../support/program.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 
 const IMAGE = 'registry.example.com/shop/photos:1';
 const web = {

@@ -9,7 +9,7 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import { findingOf } from '../../support/findings.ts';
 import { wholeOf } from '../../../src/model/finding.ts';
 import { claimCount, claimFiles } from '../../../src/pipeline/verify/expect/wording/claims.ts';

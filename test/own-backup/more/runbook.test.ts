@@ -11,7 +11,7 @@ import { sha256 } from '../../../src/support/sha256.ts';
 import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import { findingOf } from '../../support/findings.ts';
 import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
 import { describeWorthless } from '../../../src/pipeline/verify/checks/wording/without-data.ts';
@@ -312,8 +312,10 @@ test('a script in sh gets its argument, services that run, and the programs of a
 });
 
 test('a program that a container lacks is a mistake of the runbook', () => {
-  expect(reports.inside).toMatchObject({ verdict: 'not-recovered' });
-  expect(reports.inside.reason).toMatch(/^\S+, line 7: .*mariadb: not found/);
+  expectVerdict(reports.inside, 'not-recovered', {
+    code: 'runbook-command-failed',
+    params: { line: 7, error: expect.stringContaining('mariadb: not found') },
+  });
 });
 
 test('what an empty server answers, too, is no proof', () => {
@@ -353,23 +355,26 @@ test('nothing that the drills wrote has a password or a row', () => {
 });
 
 test('a question that nobody answers is the reason', () => {
-  expect(reports.unanswered).toMatchObject({ verdict: 'not-recovered' });
-  expect(reports.unanswered.reason).toMatch(
-    /^\S+, line 3: `read .*` waits for input: add the answer to the list `runbook\.answers`/,
-  );
+  expectVerdict(reports.unanswered, 'not-recovered', {
+    code: 'runbook-waits-for-input',
+    params: { line: 3, command: expect.stringMatching(/^read /) },
+  });
 });
 
 test('an image that only the lab lacks blames no runbook', () => {
-  expect(reports.pull).toMatchObject({ verdict: 'inconclusive' });
-  expect(reports.pull.reason).toContain(`the lab does not have the image ${OTHER}`);
-  expect(reports.pull.failure?.hint).toContain('Add the image to the list `runbook.pulls`');
+  const { advice } = expectVerdict(reports.pull, 'inconclusive', {
+    code: 'runbook-needs-image',
+    params: { image: OTHER },
+  });
+  expect(reports.pull.failure?.hint).toContain(advice?.[0]);
 });
 
 test('a line that never ends is named, with the service that it waits for', () => {
-  expect(reports.hangs).toMatchObject({ verdict: 'not-recovered' });
-  expect(reports.hangs.reason).toMatch(
-    /^\S+, line 9: `docker stack deploy --detach=false .*` did not end: .*web runs 0 of 1 tasks .*no suitable node/,
-  );
+  expectVerdict(reports.hangs, 'not-recovered', {
+    code: 'runbook-hangs',
+    params: { line: 9, command: expect.stringMatching(/^docker stack deploy --detach=false /) },
+  });
+  expect(reports.hangs.reason).toMatch(/web runs 0 of 1 tasks .*no suitable node/);
 });
 
 test('a runbook that works only the second time is not recovered, with that remark', () => {

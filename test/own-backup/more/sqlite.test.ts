@@ -8,7 +8,7 @@ import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 
 const COUNT = `import sqlite3
 print(sqlite3.connect("/data/notes.sqlite").execute("SELECT count(*) FROM notes").fetchone()[0])`;

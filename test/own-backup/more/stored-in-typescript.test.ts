@@ -12,7 +12,7 @@ import { dumpEnd, dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
 import { needs } from '../../support/needs.ts';
 import { reasonsOf } from '../../support/findings.ts';
-import { like } from '../support/verdict.ts';
+import { like } from '../../support/expected-finding.ts';
 
 /** @param dumps folder of the dump that is restored; that of `seed` is complete, as are its uploads */
 const loseWorker = (dumps: string, uploads: string): string => `

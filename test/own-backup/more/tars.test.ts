@@ -8,7 +8,7 @@ import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { expectVerdict } from '../support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import { wholeOf } from '../../../src/model/finding.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1.4';

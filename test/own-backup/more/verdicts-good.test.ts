@@ -23,7 +23,7 @@ import {
   type Tables,
 } from '../support/recorded-shop.ts';
 import { daysAgo } from '../support/shop.ts';
-import { expectVerdict, like } from '../support/verdict.ts';
+import { expectVerdict, like } from '../../support/expected-finding.ts';
 import { codesOf, findingOf, reasonsOf } from '../../support/findings.ts';
 
 const everyOtherDay = (length: number, prefix: string) =>

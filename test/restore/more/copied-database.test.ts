@@ -16,7 +16,7 @@ import {
   startOver,
   writeShop,
 } from '../support/shop.ts';
-import { expectVerdict } from '../../own-backup/support/verdict.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 
 const COPIED = { ...DRILL.restore, db: { files: '/srv/db' } };

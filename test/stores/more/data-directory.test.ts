@@ -7,7 +7,7 @@ import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { makeBackups } from '../support/production.ts';
 import { outcome, storeNight, writeStack } from '../support/project.ts';
-import { expectVerdict, faultsOf } from '../../own-backup/support/verdict.ts';
+import { expectVerdict, faultsOf } from '../../support/expected-finding.ts';
 
 const SERVERS = [
   { name: 'mariadb', image: 'mariadb:11.8', base: mariadbImage },

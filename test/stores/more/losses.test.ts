@@ -14,7 +14,7 @@ import {
   writeStack,
 } from '../support/project.ts';
 import { reasonsOf } from '../../support/findings.ts';
-import { like } from '../../own-backup/support/verdict.ts';
+import { like } from '../../support/expected-finding.ts';
 
 const shop = await openProject();
 afterAll(() => shop[Symbol.asyncDispose]());
