@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { judgeFolders } from '../../../../../src/pipeline/verify/application/folders-in-use.ts';
 import { folderCollector } from '../../../../../src/pipeline/verify/application/survey.ts';
-import { openNights } from '../../../../support/past.ts';
+import { openNightsWithReasons } from './nights.ts';
 
 const DAY = 86_400_000;
 const COPIED = Date.UTC(2026, 11, 20, 3);
@@ -23,28 +23,42 @@ function surveyed(
   return [collector.surveyed()];
 }
 const judge = async (...folder: Parameters<typeof surveyed>) =>
-  (await openNights()).night((past) => judgeFolders(surveyed(...folder), past));
+  (await openNightsWithReasons()).night((past) => judgeFolders(surveyed(...folder), past));
 
 test('doubts a folder that got files every day and none for weeks, until somebody says why', async () => {
-  const { night, accept } = await openNights();
+  const { night, accept } = await openNightsWithReasons();
   const old = surveyed(daily('media', 120, 60));
-  expect(await night((past) => judgeFolders(old, past))).toMatch(
-    /^unproven: the directory data has had no new files for 60 days\. Until 2026-10-21, it got new files on 28 of 28 days/,
-  );
+  expect(await night((past) => judgeFolders(old, past))).toMatchObject({
+    result: 'unproven',
+    reasons: [
+      {
+        code: 'directory-gets-no-new-files',
+        subject: 'data',
+        params: { directory: 'data', quietDays: 60, lastDay: '2026-10-21', activeDays: 28, periodDays: 28 },
+      },
+    ],
+  });
   await accept('the shop is closed');
-  expect(await night((past) => judgeFolders(old, past))).toMatch(/^pass: .*accepted: the shop is closed/);
+  expect(await night((past) => judgeFolders(old, past))).toMatchObject({
+    result: 'pass',
+    reasons: [{ code: 'directory-gets-no-new-files', params: { acceptedBecause: 'the shop is closed' } }],
+  });
 });
 
 test('doubts it also beside a log of last night', async () => {
-  expect(await judge([...daily('media', 60, 21), ['log/app.log', 0]])).toMatch(
-    /^unproven: the directory data\/media has had no new files/,
-  );
+  expect(await judge([...daily('media', 60, 21), ['log/app.log', 0]])).toMatchObject({
+    result: 'unproven',
+    reasons: [{ code: 'directory-gets-no-new-files', params: { directory: 'data/media' } }],
+  });
 });
 
 test('doubts a folder that was only two weeks old when its files stopped', async () => {
-  expect(await judge(daily('media', 34, 22))).toMatch(
-    /^unproven: the directory data has had no new files .* on 13 of 14 days/,
-  );
+  expect(await judge(daily('media', 34, 22))).toMatchObject({
+    result: 'unproven',
+    reasons: [
+      { code: 'directory-gets-no-new-files', params: { directory: 'data', activeDays: 13, periodDays: 14 } },
+    ],
+  });
 });
 
 test.each([
@@ -52,23 +66,36 @@ test.each([
   ['has had two weeks of holidays', daily('media', 60, 14)],
   ['is that of last year', [...daily('2025', 400, 60), ...daily('2026', 59, 1)]],
 ])('passes a folder that %s', async (_, files) => {
-  expect(await judge(files)).toMatch(/^pass: the newest restored file is from/);
+  expect(await judge(files)).toMatchObject({
+    result: 'pass',
+    detail: expect.stringMatching(/^the newest restored file is from/),
+    reasons: [],
+  });
 });
 
 test('does not check a folder that only ever got a file a week', async () => {
-  expect(await judge(daily('media', 400, 60, 7))).toMatch(
-    /^open: this check applies only to directories that get new files almost every day/,
-  );
+  expect(await judge(daily('media', 400, 60, 7))).toMatchObject({
+    result: 'open',
+    reasons: [{ code: 'no-directory-with-daily-files' }],
+  });
 });
 
+const EMPTY_MODS = {
+  code: 'top-directories-empty',
+  subject: 'data',
+  params: { directories: ['mods'], more: 0 },
+};
+
 test('names each empty folder at the top, whatever it is called', async () => {
-  expect(await judge([['region/r.0.mca', 1]], ['mods', 'mods/old', 'region', 'region/tmp'])).toBe(
-    'open: data has 1 empty folder at the top level: mods',
-  );
+  expect(await judge([['region/r.0.mca', 1]], ['mods', 'mods/old', 'region', 'region/tmp'])).toMatchObject({
+    result: 'open',
+    reasons: [EMPTY_MODS],
+  });
 });
 
 test('does not warn about the folder in which a drill keeps its own records', async () => {
-  expect(await judge([['region/r.0.mca', 1]], ['.swarm-drill', 'mods'])).toBe(
-    'open: data has 1 empty folder at the top level: mods',
-  );
+  expect(await judge([['region/r.0.mca', 1]], ['.swarm-drill', 'mods'])).toMatchObject({
+    result: 'open',
+    reasons: [EMPTY_MODS],
+  });
 });

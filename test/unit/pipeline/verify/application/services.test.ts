@@ -8,9 +8,9 @@ import {
 } from '../../../../../src/pipeline/verify/application/services/judge-services.ts';
 import type { Looked } from '../../../../../src/pipeline/verify/application/services/look.ts';
 import { canStartOf, troubleOf } from '../../../../../src/pipeline/verify/application/services/seen.ts';
-import { describeFront, found } from '../../../../../src/pipeline/verify/application/services/wording.ts';
+import { found } from '../../../../../src/pipeline/verify/application/services/wording.ts';
 import type { ServiceFacts } from '../../../../../src/project/compose/facts.ts';
-import { openNights } from '../../../../support/past.ts';
+import { openNightsWithReasons } from './nights.ts';
 
 interface Tonight {
   /** Why the service does not run, or its front page fails. */
@@ -24,7 +24,7 @@ const address = { subject: 'web', port: 80 };
 const failureOf = (reason: string, isPage: boolean) =>
   troubleOf((evidence) =>
     isPage
-      ? { code: 'front-page-failing', params: {}, text: describeFront({ ...address, ...evidence }, reason) }
+      ? found('front-page-failing', { ...address, status: 500, error: reason, ...evidence })
       : found('service-not-running', { subject: 'web', error: reason, ...evidence }),
   );
 
@@ -42,7 +42,7 @@ function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boole
 }
 
 async function open(isPage: boolean) {
-  const nights = await openNights();
+  const nights = await openNightsWithReasons();
   const emptied = { times: 0 };
   const night = (tonight: Tonight, { empty = {}, lacks }: { empty?: Tonight; lacks?: string } = {}) =>
     nights.night((past) =>
@@ -60,23 +60,32 @@ describe.each([
   ['a front page', true],
 ])('%s', (_, isPage) => {
   const fails = 'the database is newer';
-  // The reason of a page already names the page.
-  const prefix = isPage ? 'open:' : 'open: service "web" does not run:';
+  const code = isPage ? 'front-page-failing' : 'service-not-running';
+  /** The only finding of a night, with exactly this evidence. */
+  const only = (result: string, evidence: object) => ({
+    result,
+    detail: expect.any(String),
+    reasons: [
+      expect.objectContaining({
+        code,
+        subject: 'web',
+        params: { ...(isPage && { port: 80, status: 500 }), error: fails, workedBefore: false, ...evidence },
+      }),
+    ],
+  });
 
   test('that works needs no empty volumes', async () => {
     const { night, emptied } = await open(isPage);
-    expect(await night({})).toMatch(/^pass/);
+    expect(await night({})).toMatchObject({ result: 'pass' });
     expect(emptied.times).toBe(0);
   });
 
   test('that works only on empty volumes is inconclusive each night, with its own error, until somebody says why', async () => {
     const { night, accept, emptied } = await open(isPage);
-    expect(await night({ fails })).toMatch(
-      /^unproven: .* with the restored data, although it .* with empty volumes: the database is newer$/,
-    );
-    expect(await night({ fails })).toMatch(/^unproven/);
+    expect(await night({ fails })).toEqual(only('unproven', { worksOnEmptyVolumes: true }));
+    expect(await night({ fails })).toMatchObject({ result: 'unproven' });
     await accept('needs single sign-on');
-    expect(await night({ fails })).toBe(`${prefix} the database is newer (accepted: needs single sign-on)`);
+    expect(await night({ fails })).toEqual(only('open', { acceptedBecause: 'needs single sign-on' }));
     expect(emptied.times).toBe(2);
   });
 
@@ -99,48 +108,66 @@ describe.each([
     await night({ fails });
     await accept('needs single sign-on');
     await night({});
-    expect(await night({ fails })).toMatch(/^fail: .* in an earlier drill.*: the database is newer$/);
-    expect(await night({ fails })).toMatch(/^fail/);
+    expect(await night({ fails })).toEqual(only('fail', { workedBefore: true }));
+    expect(await night({ fails })).toMatchObject({ result: 'fail' });
   });
 
   test('that fails on empty volumes, too, stays open, and is tried there once for each image', async () => {
     const { night, emptied } = await open(isPage);
     const noMail = { fails: 'no mail server' };
-    expect(await night(noMail, { empty: noMail })).toBe(
-      `${prefix} no mail server. The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected`,
+    expect(await night(noMail, { empty: noMail })).toEqual(
+      only('open', { error: noMail.fails, failsAlikeOnEmptyVolumes: true }),
     );
-    expect(await night(noMail)).toBe(`${prefix} no mail server`);
+    expect(await night(noMail)).toEqual(only('open', { error: noMail.fails }));
     expect(emptied.times).toBe(1);
-    expect(await night({ ...noMail, image: 'web:2' })).toMatch(/^unproven/);
+    expect(await night({ ...noMail, image: 'web:2' })).toMatchObject({ result: 'unproven' });
   });
 
   test("that may need a file outside of tonight's part blames no backup, and is not green", async () => {
     const { night } = await open(isPage);
     await night({});
-    expect(await night({ fails }, { lacks: 'it may need a file of photos' })).toMatch(
-      /^unproven: .*may need a file of photos$/,
+    const mayLack = 'it may need a file of photos';
+    expect(await night({ fails }, { lacks: mayLack })).toEqual(
+      only('unproven', { workedBefore: true, mayLack }),
     );
   });
 });
 
 test('a front page that fails in another way than on empty volumes is inconclusive', async () => {
   const { night } = await open(true);
-  expect(await night({ fails: 'unknown column' }, { empty: { fails: 'no such table' } })).toBe(
-    'unproven: unknown column; on empty volumes it fails in another way',
-  );
+  expect(await night({ fails: 'unknown column' }, { empty: { fails: 'no such table' } })).toMatchObject({
+    result: 'unproven',
+    reasons: [
+      { code: 'front-page-failing', params: { error: 'unknown column', failsAlikeOnEmptyVolumes: false } },
+    ],
+  });
 });
 
 test('pages behind the front page are counted, and fail if they answered before; no path is kept', async () => {
   const { night, accept, file } = await open(true);
-  expect(await night({ pages: { '/anna': 200, '/feed': 500 } })).toBe(
-    'pass: the site at web:80 has 1 link that fails with status 500 (2 links tested)',
-  );
+  expect(await night({ pages: { '/anna': 200, '/feed': 500 } })).toMatchObject({
+    result: 'pass',
+    reasons: [
+      {
+        code: 'page-links-failing',
+        subject: 'web',
+        params: { port: 80, failingLinks: 1, testedLinks: 2, newlyFailingLinks: 0, statuses: [500] },
+      },
+    ],
+  });
   const worse = { pages: { '/anna': 500, '/feed': 500 } };
-  expect(await night(worse)).toBe(
-    'fail: the site at web:80 has 2 links that fail with status 500 (2 links tested); 1 of the failing links worked in an earlier drill',
-  );
-  expect(await night(worse)).toMatch(/^fail/);
+  expect(await night(worse)).toMatchObject({
+    result: 'fail',
+    reasons: [
+      {
+        code: 'page-links-failing',
+        subject: 'web',
+        params: { port: 80, failingLinks: 2, testedLinks: 2, newlyFailingLinks: 1, statuses: [500] },
+      },
+    ],
+  });
+  expect(await night(worse)).toMatchObject({ result: 'fail' });
   await accept('it loads a font');
-  expect(await night(worse)).toMatch(/^pass/);
+  expect(await night(worse)).toMatchObject({ result: 'pass' });
   expect(await readFile(file, 'utf8')).not.toContain('anna');
 });

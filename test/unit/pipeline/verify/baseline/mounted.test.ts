@@ -45,6 +45,6 @@ test('finds a templated config equal that was rendered for another task', async 
 
 test('finds a file that was rendered to something else', async () => {
   expect(await compare(good, { ...good, print: () => 'node  task of another' })).toMatchObject({
-    differences: ['mounted file: /settings in web: its content has changed'],
+    reasons: [{ code: 'mounted-file-changed', subject: '/settings in web', is: 'fault' }],
   });
 });

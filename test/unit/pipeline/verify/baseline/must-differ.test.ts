@@ -44,7 +44,7 @@ test('fails if all is equal', async () => {
     result: 'fail',
     compared: 2,
     mismatched: 1,
-    detail: '2 compared, all equal, and they have to differ',
+    reasons: [{ code: 'equal-but-must-differ', is: 'fault', params: { compared: 2 } }],
   });
 });
 

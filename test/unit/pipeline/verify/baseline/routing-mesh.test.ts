@@ -41,12 +41,19 @@ test('names the node that answers with an error', async () => {
   const dial = () => (clock.mockImplementation(() => now() + 60_000), worker.dial());
   expect(await routingMeshAnswers(swarmOf([{ ...worker, dial }]), 80).observe()).toMatchObject({
     compared: 1,
-    differences: ['waited 45.0 s for an answer from worker-1: HTTP/1.1 503 Service Unavailable'],
+    reasons: [
+      {
+        code: 'routing-mesh-not-answering',
+        subject: 'worker-1',
+        is: 'fault',
+        params: { error: 'waited 45.0 s for an answer from worker-1: HTTP/1.1 503 Service Unavailable' },
+      },
+    ],
   });
 });
 
 test("is unproven if the kernel of the lab's engine has no IPVS", async () => {
   expect(await routingMeshAnswers(swarmOf([], false), 80).observe()).toMatchObject({
-    unproven: expect.stringContaining('no IPVS'),
+    reasons: [{ code: 'kernel-lacks-ipvs', is: 'doubt' }],
   });
 });

@@ -10,6 +10,7 @@ import { runCheck } from '../../../../../src/drill/run-check.ts';
 import type { Accepted } from '../../../../../src/model/contents.ts';
 import { hasAllOfBefore } from '../../../../../src/pipeline/verify/checks/changes.ts';
 import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
+import { BECAUSE } from '../../../../../src/pipeline/verify/trends/wording/because.ts';
 
 let directory = '';
 beforeEach(async () => {
@@ -86,7 +87,7 @@ test('a dump is not checked if only the size of the earlier one is known', async
     { drillFile: join(directory, 'shop.drill.ts'), reports: directory, mayDestroy: false },
   );
   expect(await Promise.all(checks.map((check) => runCheck(check)))).toMatchObject([
-    { notChecked: true, required: false, detail: expect.stringContaining('only the size was compared') },
+    { notChecked: true, required: false, reasons: [{ code: 'only-size-compared' }] },
   ]);
 });
 
@@ -94,8 +95,7 @@ test('the first backup has nothing to be compared with', async () => {
   expect(await compare(nightOf(1, 40))).toMatchObject({
     result: 'unproven',
     required: false,
-    detail:
-      'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
+    reasons: [{ code: 'no-earlier-counts' }],
   });
 });
 
@@ -106,8 +106,9 @@ test('a store that can’t say what the nights before had leaves a drill inconcl
   expect(await compare(nightOf(2, 40, silent))).toMatchObject({
     result: 'unproven',
     required: true,
-    detail:
-      'uploads could not be compared with an older backup, because the drill could not use the older one: repository is locked',
+    reasons: [
+      { code: 'earlier-backup-unusable', subject: 'uploads', params: { error: 'repository is locked' } },
+    ],
   });
   expect(await compare(nightOf(3, 40, silent))).toMatchObject({
     result: 'pass',
@@ -152,7 +153,11 @@ test('files that were cut off stay a loss until they are whole again, and are na
   await compare(nightOf(2, 40, () => [nightOf(1, 40)]));
   const cut = {
     result: 'fail',
-    comparison: { changes: [{ text: expect.stringMatching(/0\.jpg, 1\.jpg$/) as string }, {}] },
+    reasons: [
+      { code: 'files-became-smaller', is: 'fault' },
+      { code: 'smaller-file-examples', is: 'remark', params: { paths: ['0.jpg', '1.jpg'] } },
+    ],
+    comparison: { changes: [{ isLoss: false }, { isLoss: true }] },
   };
   expect(await compare(night(3, 4), { store })).toMatchObject(cut);
   expect(
@@ -179,8 +184,7 @@ test('so does a damaged file of accepted changes', async () => {
 
 describe('the newest backup is older than the one that came back last', () => {
   const GONE = 'the newest backup is older than snapshot 3 of 2026-01-03 00:00 UTC, which came back before';
-  const SHOWN =
-    'the newest backup is missing: an earlier run restored snapshot 3 of 2026-01-03 00:00 UTC, but this run found only older backups';
+  const backup = 'snapshot 3 of 2026-01-03 00:00 UTC';
   const older = nightOf(2, 40, () => [nightOf(1, 40)]);
   const accepted: Accepted = {
     of: 'uploads',
@@ -201,7 +205,7 @@ describe('the newest backup is older than the one that came back last', () => {
     for (const _night of [1, 2])
       expect(await compare(older)).toMatchObject({
         result: 'fail',
-        differences: [`${SHOWN} (uploads)`],
+        reasons: [{ code: 'newest-backup-gone', subject: 'uploads', is: 'fault', params: { backup } }],
         comparison: { changes: [{ isLoss: true, accept: expect.stringContaining(GONE) as string }] },
       });
     expect(await compare(nightOf(4, 40))).toMatchObject({ result: 'pass' });
@@ -221,9 +225,15 @@ describe('the newest backup is older than the one that came back last', () => {
     await writeAccepted(join(directory, 'shop.drill.yml'), [accepted]);
     expect(await compare(older)).toMatchObject({
       result: 'pass',
-      comparison: {
-        changes: [{ text: `${SHOWN} (uploads) (accepted: it was broken)`, isLoss: false }],
-      },
+      reasons: [
+        {
+          code: 'newest-backup-gone',
+          subject: 'uploads',
+          is: 'remark',
+          params: { backup, because: BECAUSE.accepted('it was broken') },
+        },
+      ],
+      comparison: { changes: [{ isLoss: false }] },
     });
   });
 
@@ -246,7 +256,7 @@ test('a drill that now names the folder in a tar has lost nothing: all files wer
   await compare({ ...inFolder, entries }, { path: '/uploads.tar.gz' });
   const named = '/uploads.tar.gz/uploads';
   expect(await compare(nightOf(2, 40), { path: named })).toMatchObject({
-    detail: expect.stringContaining('the drill has no row or file counts from earlier backups') as string,
+    reasons: [{ code: 'no-earlier-counts' }],
   });
   expect(await compare(nightOf(3, 1), { path: named })).toMatchObject({ result: 'fail' });
 });
@@ -281,11 +291,16 @@ test('lost older backups stay red when the same backup is drilled again, also af
     ...nightOf(day, 40),
     backupTimes: async () => Array.from({ length: backups }, (_, ago) => Date.UTC(2026, 0, day - ago)),
   });
-  const differences = [
-    'older backups (uploads): the repository went from 10 backups to 1 (10 disappeared; the oldest backup is now from 2026-01-11)',
+  const reasons = [
+    {
+      code: 'older-backups-gone',
+      subject: 'uploads',
+      is: 'fault',
+      params: { before: 10, now: 1, because: BECAUSE.backupsDisappeared(10, '2026-01-11') },
+    },
   ];
   await compare(keeping(10, 10));
-  expect(await compare(keeping(11, 1))).toMatchObject({ differences });
+  expect(await compare(keeping(11, 1))).toMatchObject({ reasons });
   expect(await compare(keeping(11, 1), { at: '2026-01-11' })).toMatchObject({ result: 'pass' });
-  expect(await compare(keeping(11, 1))).toMatchObject({ differences });
+  expect(await compare(keeping(11, 1))).toMatchObject({ reasons });
 });

@@ -1,16 +1,20 @@
 // Each check of a restored backup can fail, and then begins with what is missing.
 import { expect, test } from 'vitest';
 import { runCheck } from '../../../../../src/drill/run-check.ts';
+import type { Reason } from '../../../../../src/model/finding.ts';
 import type { Answered } from '../../../../../src/pipeline/verify/expect/ask.ts';
 import type { Loaded } from '../../../../../src/databases/dumps.ts';
 import { checksOfAnswers, checksOfRestore } from '../../../../../src/pipeline/verify/checks/checks.ts';
 import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
 import { found } from '../../../../../src/pipeline/restore/wording/dumps.ts';
+import { reasonsOf } from '../../../../support/findings.ts';
 
 const DAY = 24 * 60 * 60_000;
 const daysAgo = (days: number): Date => new Date(Date.now() - days * DAY);
+/** 31 days in seconds, give or take the time that a test runs. */
+const A_MONTH: unknown = expect.closeTo((31 * DAY) / 1000, -3);
 const DB = { name: 'db', fullName: 'shop_db', image: 'postgres:15-alpine', database: 'postgres' };
-/** @returns the first difference of each that failed, and why others are open */
+/** @returns the first finding of each check that did not pass */
 async function findFaults(restored: {
   readonly daysOld?: number;
   readonly uploads?: { readonly compared: number; readonly differences: readonly object[] };
@@ -19,7 +23,7 @@ async function findFaults(restored: {
   readonly found?: object;
   /** What the lab says of the image of the service. */
   readonly image?: { readonly origin: string; readonly source: string };
-}): Promise<string[]> {
+}): Promise<(Reason | undefined)[]> {
   const { daysOld = 0, uploads, db, answers = [{ holds: true, found: '500' }] } = restored;
   const item = { path: '/dumps/shop-1.sql', changedAt: daysAgo(daysOld), doubts: [] };
   const stacks = {
@@ -43,9 +47,7 @@ async function findFaults(restored: {
   } as unknown as RestoredStacks;
   const checks = [...checksOfRestore(stacks), ...checksOfAnswers(stacks)];
   const results = await Promise.all(checks.map((check) => runCheck(check)));
-  return results.flatMap(({ result, differences, detail }) =>
-    result === 'pass' ? [] : (differences[0] ?? detail),
-  );
+  return results.filter(({ result }) => result !== 'pass').map((check) => reasonsOf(check)[0]);
 }
 
 test('records an expectation as a sentence, and keeps its name for the ledger', async () => {
@@ -59,11 +61,21 @@ test('records an expectation as a sentence, and keeps its name for the ledger', 
 test('blames no backup for what a service does that runs another image than the user’s', async () => {
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
   const source = 'substitute image: PostgreSQL 17';
-  expect(await findFaults({ answers, image: { origin: 'archive', source } })).toEqual([
-    'service "db" is not ready: FATAL: incompatible (db)',
+  expect(await findFaults({ answers, image: { origin: 'archive', source } })).toMatchObject([
+    {
+      code: 'expectation-service-not-ready',
+      subject: 'db',
+      is: 'fault',
+      params: { error: 'FATAL: incompatible (db)' },
+    },
   ]);
-  expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'service "db" is not ready: FATAL: incompatible (db). Possible cause: the service ran a substitute image, because postgres:15-alpine could not be pulled. What to do: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains with that image, look for missing or damaged data in the backup',
+  expect(await findFaults({ answers, image: { origin: 'debian', source } })).toMatchObject([
+    {
+      code: 'expectation-may-need-image',
+      subject: 'db',
+      is: 'doubt',
+      params: { isServiceDown: true, result: 'FATAL: incompatible (db)', image: DB.image },
+    },
   ]);
 });
 
@@ -75,19 +87,30 @@ test('leaves open whether the user’s server takes a dump that only the newer o
     dumpVersion: '17.6',
   });
   expect(await findFaults({ db: loaded })).toEqual([]);
-  expect(await findFaults({ db: { ...loaded, unproven } })).toEqual([unproven.text]);
+  expect(await findFaults({ db: { ...loaded, unproven } })).toMatchObject([{ ...unproven, is: 'doubt' }]);
 });
 
 test('says on the first screen what a server or a dump warns of, and recovers', async () => {
   const warnings = ['emoji of posts have probably become question marks'];
   const loaded = { tables: 1, rows: 9, counted: { amounts: {}, flaws: {} }, warnings };
-  expect(await findFaults({ db: loaded })).toEqual(warnings);
+  expect(await findFaults({ db: loaded })).toMatchObject([
+    { code: 'dump-load-warning', params: { warning: warnings[0] } },
+  ]);
 });
 
 test('finds an old backup of the swarm, also where nothing else is restored', async () => {
   const swarm = { item: { path: '/swarm.age' }, manifest: { createdAt: daysAgo(31).toISOString() } };
-  expect(await findFaults({ found: { stored: [], swarm } })).toEqual([
-    'swarm: /swarm.age is 31 d old, but the RPO is 26 h',
+  expect(await findFaults({ found: { stored: [], swarm } })).toMatchObject([
+    {
+      code: 'backup-too-old',
+      subject: 'swarm',
+      params: {
+        path: '/swarm.age',
+        ageSeconds: A_MONTH,
+        rpoSeconds: 26 * 60 * 60,
+        isDatedByNewestFile: false,
+      },
+    },
   ]);
 });
 
@@ -95,45 +118,64 @@ test('finds nothing in a complete backup', async () => {
   expect(await findFaults({ uploads: { compared: 2, differences: [] } })).toEqual([]);
 });
 
-test.for<[string, Parameters<typeof findFaults>[0], string]>([
-  ['an old dump', { daysOld: 31 }, 'db: /dumps/shop-1.sql is 31 d old, but the RPO is 26 h'],
+test.for<[string, Parameters<typeof findFaults>[0], object]>([
+  [
+    'an old dump',
+    { daysOld: 31 },
+    {
+      code: 'backup-too-old',
+      subject: 'db',
+      params: {
+        path: '/dumps/shop-1.sql',
+        ageSeconds: A_MONTH,
+        rpoSeconds: 26 * 60 * 60,
+        isDatedByNewestFile: false,
+      },
+    },
+  ],
   [
     'a file that did not arrive',
     { uploads: { compared: 2, differences: [{ listed: { path: 'a.jpg' } }] } },
-    'uploads: a.jpg: is missing',
+    { code: 'restored-file-missing', subject: 'uploads', params: { path: 'a.jpg' } },
   ],
   [
     'an empty directory',
     { uploads: { compared: 0, differences: [] } },
-    'uploads: the backup has no files for this restore target',
+    { code: 'backup-has-no-files', subject: 'uploads' },
   ],
   [
     'a dump of the schema alone',
     { db: { tables: 3, rows: 0, counted: { amounts: {}, flaws: {} }, warnings: [] } },
-    'db: the dump has 3 tables, but no rows',
+    { code: 'dump-has-no-rows', subject: 'db', params: { tables: 3 } },
   ],
   [
     'a wrong answer',
     { answers: [{ holds: false, found: '0' }] },
-    'failed expectation: it should be 1; got 0',
+    { code: 'expectation-not-met', params: { claim: 'it should be 1', result: '0' } },
   ],
   [
     'a question that failed',
     { answers: [{ holds: false, found: 'relation "orders" does not exist', missing: 'answer' }] },
-    'failed expectation: it should be 1; relation "orders" does not exist',
+    {
+      code: 'expectation-not-answered',
+      params: { claim: 'it should be 1', error: 'relation "orders" does not exist' },
+    },
   ],
   [
     'a service that does not run',
     { answers: [{ holds: false, found: 'KeyError: SHOP_KEY (db)', missing: 'service' }] },
-    'service "db" is not ready: KeyError: SHOP_KEY (db)',
+    { code: 'expectation-service-not-ready', subject: 'db', params: { error: 'KeyError: SHOP_KEY (db)' } },
   ],
   [
     'no expectation',
     { answers: [] },
-    'the drill has no expectation that tests the restored application. What to do: Add this line under `expect:` in the drill file, and replace TODO-table with a table that always has rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
+    {
+      code: 'drill-has-no-expectation',
+      params: { proposal: { line: '- { sql: "select count(*) from TODO-table", in: db, at-least: 1 }' } },
+    },
   ],
 ])('finds %s', async ([, restored, fault]) => {
-  expect(await findFaults(restored)).toEqual([fault]);
+  expect(await findFaults(restored)).toMatchObject([fault]);
 });
 
 test('counts all missing files, also those that get no finding', async () => {
@@ -153,7 +195,14 @@ test('names no missing file where names are hidden', async () => {
     data: { entries: new Map([['uploads', entry]]) },
   } as unknown as RestoredStacks;
   const [check] = checksOfRestore(restored, { hidesFileNames: true });
-  expect(await check?.observe()).toMatchObject({
-    differences: ["uploads: 1 of 2 files do not match the backup's listing"],
-  });
+  const observed = await check?.observe();
+  expect(reasonsOf(observed)).toMatchObject([
+    {
+      code: 'restored-files-differ',
+      subject: 'uploads',
+      is: 'fault',
+      params: { differingFiles: 1, files: 2 },
+    },
+  ]);
+  expect(JSON.stringify(observed)).not.toContain('anna');
 });

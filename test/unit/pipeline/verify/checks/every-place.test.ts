@@ -36,12 +36,11 @@ async function check(
     withFetched: false,
     options: { base: '/', rpo: undefined, open: storesOf('/') },
   });
-  const { result, detail } = await runCheck(
+  return runCheck(
     everyPlaceHasEntry({
       session: { stacks, missingEntries, leftOut: new Set(leftOut) },
     } as unknown as RestoredStacks),
   );
-  return { result, detail };
 }
 
 const ALL = {
@@ -59,34 +58,31 @@ test('passes when each place has an entry: a dump has the files of its database,
   });
 });
 
-const REPLACE = ', and replace TODO-path with the path in the backup. Or use the value';
-const EMPTY = '`{ empty: <reason> }` to start without data';
-const OF_VOLUME = `${REPLACE} ${EMPTY}.`;
-const OF_PATH = `${REPLACE} \`{ project: <reason> }\` to use the files in your project directory, or ${EMPTY}.`;
-const OF_CACHE =
-  '. The text after `empty:` is your reason for starting without data. Or use the value `{ files: <path in the backup> }` to restore the data.';
+/** @param targets the places without a restore target */
+const missing = (...targets: readonly object[]) => ({
+  result: 'unproven',
+  reasons: [{ code: 'restore-target-missing', params: { targets } }],
+});
+const FILES = { files: 'TODO-path' };
 
 test.for([
-  ['uploads', 'uploads (used by service db)', 'uploads: { files: TODO-path }', OF_VOLUME],
-  ['db', 'db (used by service db)', 'db: { files: TODO-path }', OF_VOLUME],
-  ['/srv/photos', '/srv/photos (used by service web)', '/srv/photos: { files: TODO-path }', OF_PATH],
+  { name: 'uploads', services: ['db'], isBindMount: false, proposal: FILES },
+  { name: 'db', services: ['db'], isBindMount: false, proposal: FILES },
+  { name: '/srv/photos', services: ['web'], isBindMount: true, proposal: FILES },
   // Only a person can say that a path with `tmp` in it has no accounts.
-  ['mail', 'mail (used by service web)', 'mail: { empty: rebuilt at start }', OF_CACHE],
-  ['web:/drafts', 'web:/drafts', 'web:/drafts: { files: TODO-path }', OF_VOLUME],
-] as const)('without the entry %s, names the place', async ([left, named, line, rest]) => {
-  const { [left]: _, ...restore } = ALL;
-  expect(await check(restore)).toEqual({
-    result: 'unproven',
-    detail: `the drill has no restore target for ${named}. What to do: Add \`${line}\` under \`restore\` in the drill file${rest}`,
-  });
+  { name: 'mail', services: ['web'], isBindMount: false, proposal: { empty: 'rebuilt at start' } },
+  { name: 'web:/drafts', services: [], isBindMount: false, proposal: FILES },
+] as const)('without the entry $name, names the place', async (target) => {
+  const { [target.name]: _, ...restore } = ALL;
+  const result = await check(restore);
+  expect(result).toMatchObject(missing(target));
+  expect(result.reasons?.[0]?.params).toEqual({ targets: [target] });
 });
 
 test('what only services use that the drill leaves out needs none', async () => {
   const { '/srv/photos': _, 'web:/drafts': __, mail: ___, ...restore } = ALL;
   expect(await check(restore, ['shop_web', 'shop_backup'])).toMatchObject({ result: 'pass' });
-  expect(await check(ALL, [])).toMatchObject({
-    detail: expect.stringContaining('store (used by service backup)') as string,
-  });
+  expect(await check(ALL, [])).toMatchObject(missing({ name: 'store', services: ['backup'] }));
 });
 
 test('data that a left out service writes is needed by one that reads it', async () => {
@@ -96,9 +92,9 @@ services:
   web: { image: web, volumes: ["prices:/prices:ro"] }
 volumes: { prices: {} }`;
   expect(await check({}, ['shop_import'], compose)).toMatchObject({ result: 'unproven' });
-  expect(await check({}, ['shop_import', 'shop_web'], compose)).toEqual({
+  expect(await check({}, ['shop_import', 'shop_web'], compose)).toMatchObject({
     result: 'unproven',
-    detail: 'no service of the drill has a volume or bind mount',
+    reasons: [{ code: 'no-volumes-or-bind-mounts' }],
   });
 });
 
@@ -107,11 +103,7 @@ test('that one volume of a database may be empty says nothing about its rows', a
 services: { db: { image: "postgres:17", volumes: ["rows:/var/lib/postgresql/data", "logs:/logs"] } }
 volumes: { rows: {}, logs: {} }`;
   const logs = { empty: 'logs' };
-  expect(await check({ logs }, [], compose)).toMatchObject({
-    detail: expect.stringMatching(
-      /^the drill has no restore target for rows \(used by service db\)\. /,
-    ) as string,
-  });
+  expect(await check({ logs }, [], compose)).toMatchObject(missing({ name: 'rows', services: ['db'] }));
   expect(await check({ logs, db: { empty: 'a copy' } }, [], compose)).toMatchObject({ result: 'pass' });
 });
 
@@ -125,8 +117,11 @@ services:
       - { type: cluster, source: "group:fast", target: /fast }
       - { type: volume, source: sessions, target: /sessions }
 volumes: { files: { driver: csi }, sessions: { driver_opts: { type: tmpfs, device: tmpfs } } }`;
-  expect((await check({}, [], compose)).detail).toMatch(
-    /^the drill has no restore target for files \(used by service web\), web:\/fast\. What to do: Add `files: .*`, `web:/,
+  expect(await check({}, [], compose)).toMatchObject(
+    missing(
+      { name: 'files', services: ['web'], proposal: FILES },
+      { name: 'web:/fast', services: [], proposal: FILES },
+    ),
   );
   expect(await check({ files: { files: 'x' }, 'web:/fast': { empty: 'x' } }, [], compose)).toMatchObject({
     result: 'pass',

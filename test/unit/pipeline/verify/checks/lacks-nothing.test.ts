@@ -3,6 +3,7 @@ import { runCheck } from '../../../../../src/drill/run-check.ts';
 import { NOTHING_IN_BACKUP } from '../../../../../src/model/released-words.ts';
 import { lacksNothing } from '../../../../../src/pipeline/verify/checks/lacks-nothing.ts';
 import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
+import { reasonsOf } from '../../../../support/findings.ts';
 
 function checkEmptyVolume(reason: string) {
   const restored = {
@@ -19,9 +20,7 @@ function checkEmptyVolume(reason: string) {
 test('leaves a volume unproven that init has declared empty', async () => {
   const [check] = await checkEmptyVolume(NOTHING_IN_BACKUP);
   expect(check?.result).toBe('unproven');
-  expect(check?.detail).toContain(
-    'nothing was restored to cache, because `swarm-drill init` found no data for it in the backup. You have not yet confirmed that it should be empty',
-  );
+  expect(reasonsOf(check)).toMatchObject([{ code: 'empty-volume-unconfirmed', subject: 'cache' }]);
 });
 
 test('accepts an empty volume with a reason from the user', async () => {

@@ -129,9 +129,15 @@ test('files that the restore has put there prove nothing, and the reason has a l
   expect((await judge([FILES_FOUND]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     required: true,
-    detail:
-      'nothing shows that the application can use the restored data, because expectation "claim of data/*.db: at least 1" checks only that files exist. ' +
-      'What to do: Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }',
+    reasons: [
+      {
+        code: 'expectations-check-only-files',
+        params: {
+          expectations: [{ claim: 'claim of data/*.db: at least 1', passesWithoutData: false }],
+          proposal: { line: '- { http: ":8080/TODO-page", contains: TODO-text }' },
+        },
+      },
+    ],
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
     result: 'pass',
@@ -143,9 +149,18 @@ test('beside them, a port that answers without any data proves nothing, either',
   await remember([PAGE.name]);
   expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
-    detail: expect.stringContaining(
-      'checks only that files exist, and expectation "claim of :8080/ answers with status 200" also passes without any data. What to do: Add',
-    ) as string,
+    reasons: [
+      {
+        code: 'expectations-check-only-files',
+        params: {
+          expectations: [
+            { claim: 'claim of data/*.db: at least 1', passesWithoutData: false },
+            { claim: 'claim of :8080/ answers with status 200', passesWithoutData: true },
+          ],
+          proposal: { line: expect.any(String) },
+        },
+      },
+    ],
   });
 });
 
@@ -178,9 +193,15 @@ test('a service with restored data that nothing has asked is named, and the dril
   expect(silent['each non-SQL service with restored data has an expectation']).toMatchObject({
     result: 'unproven',
     required: false,
-    detail:
-      'no expectation checks that the service etcd can read its data. ' +
-      'What to do: Add this line under `expect:` in the drill file, to query the running service "etcd" for the number of its records: - { count: "*", in: etcd, at-least: 1 }',
+    reasons: [
+      {
+        code: 'service-has-no-expectation',
+        params: {
+          services: ['etcd'],
+          proposal: { line: '- { count: "*", in: etcd, at-least: 1 }', service: 'etcd' },
+        },
+      },
+    ],
   });
   // The cache has no data.
   expect(
@@ -196,7 +217,7 @@ test('a service counts as asked only by what needs the data', async () => {
     (await judge([PAGE, KEY]))['each non-SQL service with restored data has an expectation'],
   ).toMatchObject({
     result: 'unproven',
-    detail: expect.stringContaining('no expectation checks that the service web can read its data') as string,
+    reasons: [{ code: 'service-has-no-expectation', params: { services: ['web'] } }],
   });
 });
 

@@ -28,8 +28,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-const LINE =
-  'Add this line under `expect:` in the drill file, and replace TODO-table with a table that always has rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
+const LINE = '- { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
 
 /** @param mounts of the service whose dump was loaded */
 async function run(mounts: readonly object[] = []) {
@@ -117,7 +116,9 @@ test('is made again when a merge damaged its result, and only then', async () =>
   await writeFile(kept(), conflict);
   expect(await run()).toMatchObject({
     result: 'unproven',
-    detail: `the only expectation of the drill also passes without any data, so nothing shows that the application can use the restored data. What to do: ${LINE}`,
+    reasons: [
+      { code: 'expectations-pass-without-data', params: { expectations: 1, proposal: { line: LINE } } },
+    ],
   });
   expect(await readFile(kept(), 'utf8')).not.toContain('<<<');
 });
@@ -136,6 +137,6 @@ test('holds for files that Git checked out with other line ends', async () => {
 test('counts, too, where its result can’t be kept', async () => {
   await mkdir(kept());
   expect(await run()).toMatchObject({
-    detail: expect.stringContaining('also passes without any data') as string,
+    reasons: [{ code: 'expectations-pass-without-data' }],
   });
 });

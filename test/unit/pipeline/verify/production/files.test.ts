@@ -48,7 +48,7 @@ async function judge(
   const mount = { ...compared, name: 'data', hashed: 0, entries: [{}], manifest: { startedAt }, mount: {} };
   const judged = judgeMounts([mount as unknown as ComparedMount], { usual, settle: (one: Finding) => one });
   const faults = judged.findings.filter(({ is }) => is === 'fault');
-  return { ...judged, faults: faults.map(({ text }) => text), things: faults.map(({ thing }) => thing) };
+  return { ...judged, faults, things: faults.map(({ thing }) => thing) };
 }
 
 const edited = (name: string, bytes: number, mtime?: number): FileEntry[] =>
@@ -60,41 +60,65 @@ test.each([
   [
     'an excluded directory',
     excluding(/acme/),
-    /^the directory data\/media\/… is missing: production had 40 files/,
+    { code: 'production-directory-missing', params: { path: 'data/media/…', files: 40 } },
   ],
   [
     'an excluded directory in a busy one',
     tree(without(/acme/), 'media'),
-    /^the directory data\/media\/… is missing/,
+    { code: 'production-directory-missing', params: { path: 'data/media/…' } },
   ],
-  ['a single excluded file', excluding(/acme\/7\.jpg/), /^data\/media\/… is missing/],
+  [
+    'a single excluded file',
+    excluding(/acme\/7\.jpg/),
+    { code: 'production-files-missing', params: { path: 'data/media/…', files: 1 } },
+  ],
   [
     'a key in a busy directory',
     tree(without(/key/), ''),
-    /^the key or secret file data\/signing\.key is missing/,
+    { code: 'production-secret-file-missing', params: { path: 'data/signing.key' } },
   ],
   [
     'the only file of its kind in a busy directory',
     tree(without(/yml/), ''),
-    /^data\/settings\.yml is missing/,
+    { code: 'production-files-missing', params: { path: 'data/settings.yml', files: 1 } },
   ],
   [
     'a copy from three weeks ago',
     tree(FILES.filter(([, , time]) => time < NOW - 21 * DAY)),
-    /^42 files .* in data\/media are missing or outdated/,
+    { code: 'files-older-than-production', params: { path: 'data/media', files: 42 } },
   ],
-  ['an earlier key of the same size', edited('key', 60, NOW - 400 * DAY), /outdated/],
-  ['an emptied file in a copy with new times', edited('settings', 0, LATER), /is empty/],
-  ['many files from the middle of a busy directory', tree(without(/acme\/2\d/), 'media/acme'), /^10 files/],
-  ['a truncated file', edited('acme/7.jpg', 10), /is damaged: the size differs/],
-  ['many truncated files in a copy with new times', edited('acme', 10, LATER), /^40 files .* smaller/],
+  [
+    'an earlier key of the same size',
+    edited('key', 60, NOW - 400 * DAY),
+    { code: 'files-older-than-production' },
+  ],
+  [
+    'an emptied file in a copy with new times',
+    edited('settings', 0, LATER),
+    { code: 'production-files-emptied', params: { files: 1 } },
+  ],
+  [
+    'many files from the middle of a busy directory',
+    tree(without(/acme\/2\d/), 'media/acme'),
+    { code: 'production-files-missing', params: { files: 10 } },
+  ],
+  [
+    'a truncated file',
+    edited('acme/7.jpg', 10),
+    { code: 'file-size-differs-from-production', params: { files: 1 } },
+  ],
+  [
+    'many truncated files in a copy with new times',
+    edited('acme', 10, LATER),
+    { code: 'files-smaller-than-production', params: { files: 40 } },
+  ],
   [
     'files one directory too deep',
     tree(FILES.map(([path, ...rest]) => [`data/${path}`, ...rest])),
-    /^the directory data\/media is missing/,
+    { code: 'production-directory-missing', params: { path: 'data/media' } },
   ],
-])('%s is a loss', async (_, restored, sentence) => {
-  expect((await judge(restored)).faults[0]).toMatch(sentence);
+])('%s is a loss', async (_, restored, fault) => {
+  expect((await judge(restored)).faults[0]).toMatchObject(fault);
 });
 
 const BLOCKS = series(12, (index) => `01B${index}/chunks/000001`);
@@ -214,14 +238,20 @@ test('a missing configuration file at the top of a mount is named, and an upload
     NOW - DAY,
   ]);
   const faultsWithout = async (pattern: RegExp) => (await judge(excluding(pattern, had), { had })).faults;
-  expect(await faultsWithout(/config/)).toEqual(['data/wp-config.php is missing: production had it']);
-  expect(await faultsWithout(/anna/)).toEqual(['data/… is missing: production had it']);
+  expect(await faultsWithout(/config/)).toMatchObject([
+    { code: 'production-files-missing', params: { path: 'data/wp-config.php', files: 1 } },
+  ]);
+  expect(await faultsWithout(/anna/)).toMatchObject([
+    { code: 'production-files-missing', params: { path: 'data/…', files: 1 } },
+  ]);
 });
 
 test('only a terminal shows names below the top directories', async () => {
   const judged = await judge(excluding(/acme/));
   expect(JSON.stringify(judged)).not.toContain('acme');
-  expect(PERSON.show(judged.faults[0] ?? '')).toContain('data/media/acme is missing');
+  const { text = '' } = judged.faults[0] ?? {};
+  expect(text).toContain('data/media/…');
+  expect(PERSON.show(text)).toBe(text.replaceAll('data/media/…', 'data/media/acme'));
 });
 
 test('an exclusion keeps its name for `accept` as it spreads, and another directory has another name', async () => {

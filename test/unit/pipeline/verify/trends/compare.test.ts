@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { compareContents } from '../../../../../src/pipeline/verify/trends/compare.ts';
 import type { Accepted, Change, Contents, Numbers } from '../../../../../src/model/contents.ts';
+import { BECAUSE } from '../../../../../src/pipeline/verify/trends/wording/because.ts';
 
 const takenAt = (night: number): string => new Date(Date.UTC(2026, 2, night, 2)).toISOString();
 
@@ -132,7 +133,7 @@ test('after a migration, it is listed with the reason, once', () => {
   const migrated = (night: number): Contents =>
     tables(night, { orders: 900, schema_migrations: 8 }, { definitions: { 'role app': 'c' } });
   expect(compareContents(shop, migrated(11))).toMatchObject([
-    { name: 'carts', isLoss: false, because: 'schema_migrations has grown' },
+    { name: 'carts', isLoss: false, because: BECAUSE.migrated('schema_migrations') },
   ]);
   expect(compareContents([...shop, migrated(11)], migrated(12))).toEqual([]);
 });

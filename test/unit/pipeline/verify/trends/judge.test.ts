@@ -5,6 +5,8 @@ import { parseCounts } from '../../../../../src/pipeline/verify/trends/counts-fi
 import { acceptCommand } from '../../../../../src/pipeline/verify/trends/accepted.ts';
 import { listChanges, observeChanges } from '../../../../../src/pipeline/verify/trends/judge.ts';
 import type { Accepted, Contents } from '../../../../../src/model/contents.ts';
+import { BECAUSE } from '../../../../../src/pipeline/verify/trends/wording/because.ts';
+import { findingOf, reasonsOf } from '../../../../support/findings.ts';
 
 const night = (day: number, tables: Record<string, number>, more: Partial<Contents> = {}): Contents => ({
   takenAt: `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`,
@@ -18,6 +20,9 @@ const nights = Array.from({ length: 10 }, (_, index) =>
   night(index + 1, { orders: 20_000 + index, items: 59_850 }),
 );
 
+const DATES = { earlierDate: '2026-12-10', date: '2026-12-11' };
+const ITEMS_LOST = { table: 'items', before: 59_850, now: 0, ...DATES };
+
 function judge(now: Contents, more: Partial<Compared> = {}) {
   const compared: Compared = { of: 'db', now, before: nights, accepted: [], production: undefined, ...more };
   return observeChanges((name) => acceptCommand('shop', name), compared, listChanges(compared));
@@ -26,23 +31,30 @@ function judge(now: Contents, more: Partial<Compared> = {}) {
 test('a loss names the table, both numbers, both dates, and the command that accepts it', () => {
   const observed = judge(night(11, { orders: 20_010, items: 0 }));
   expect(observed).toMatchObject({
-    differences: ['table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10'],
+    reasons: [
+      { code: 'table-lost-rows', subject: 'db', is: 'fault', params: ITEMS_LOST },
+      {
+        code: 'table-grew',
+        subject: 'db',
+        is: 'remark',
+        params: { table: 'orders', before: 20_009, now: 20_010, ...DATES },
+      },
+    ],
     comparison: { backups: 10, last: nights.at(-1)?.takenAt, production: false },
   });
   expect('comparison' in observed && observed.comparison?.changes).toEqual([
     {
-      text: 'table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10',
+      text: findingOf(observed, 'table-lost-rows').text,
       isLoss: true,
       accept: expect.stringMatching(/ accept shop db\/items --because "<reason>"$/) as string,
     },
-    { text: 'table orders (db): 20,010 rows on 2026-12-11, up from 20,009 on 2026-12-10', isLoss: false },
+    { text: findingOf(observed, 'table-grew').text, isLoss: false },
   ]);
 });
 
 test('without an earlier backup there is nothing to compare with', () => {
   expect(judge(night(11, { orders: 1 }), { before: [] })).toMatchObject({
-    unproven:
-      'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
+    reasons: [{ code: 'no-earlier-counts' }],
     isOpen: true,
   });
 });
@@ -50,7 +62,9 @@ test('without an earlier backup there is nothing to compare with', () => {
 test('what is wrong by itself needs no earlier backup, and somebody may accept it', () => {
   const name = 'sequence orders_id_seq is behind orders.id';
   const now = night(11, { orders: 1 }, { flaws: { [name]: 1 } });
-  expect(judge(now, { before: [] })).toMatchObject({ differences: [`${name} (db)`] });
+  expect(judge(now, { before: [] })).toMatchObject({
+    reasons: [{ code: 'database-has-flaw', subject: 'db', is: 'fault', params: { flaw: name } }],
+  });
   const accepted: Accepted = {
     of: 'db',
     kind: 'flaws',
@@ -108,7 +122,9 @@ describe('with the counts of production', () => {
 
   test('a row that is missing there, too, is no loss', () => {
     const now = night(11, { orders: 20_010, items: 100 });
-    expect(judge(now)).toMatchObject({ differences: [expect.stringContaining('items')] });
+    expect(reasonsOf(judge(now)).filter(({ is }) => is === 'fault')).toMatchObject([
+      { code: 'table-lost-rows', params: { table: 'items' } },
+    ]);
     const production = counts('20010 public.orders\n100 public.items\n')['db'];
     expect(judge(now, { production })).toMatchObject({ differences: [], comparison: { production: true } });
   });
@@ -116,7 +132,14 @@ describe('with the counts of production', () => {
   test('a table that production had and the backup lacks is one, on the first night', () => {
     const production = counts('20010 public.orders\n59850 public.items\n')['db'];
     expect(judge(night(11, { orders: 20_010, items: 0 }), { before: [], production })).toMatchObject({
-      differences: ['table items (db): 0 rows, production had 59,850'],
+      reasons: [
+        {
+          code: 'fewer-rows-than-production',
+          subject: 'db',
+          is: 'fault',
+          params: { table: 'items', before: 59_850, now: 0 },
+        },
+      ],
     });
   });
 
@@ -134,13 +157,11 @@ describe('with the counts of production', () => {
 
 test('a backup that nobody has counted is not taken for an empty one, and a new table is called new', () => {
   const sized: Contents = { ...night(10, {}), amounts: { bytes: { '/dump': 100 } } };
-  const texts = (before: readonly Contents[]): string[] => {
-    const observed = judge(night(11, { orders: 5 }), { before });
-    return 'comparison' in observed ? (observed.comparison?.changes.map(({ text }) => text) ?? []) : [];
-  };
-  expect(texts([sized])).toEqual([]);
-  expect(texts([night(10, {}, { flaws: { 'invalid indexes': 0 } })])).toEqual([
-    'table orders (db): 5 rows on 2026-12-11, up from none on 2026-12-10',
+  const changesSince = (before: readonly Contents[]) =>
+    reasonsOf(judge(night(11, { orders: 5 }), { before })).filter(({ is }) => is !== 'not-checked');
+  expect(changesSince([sized])).toEqual([]);
+  expect(changesSince([night(10, {}, { flaws: { 'invalid indexes': 0 } })])).toMatchObject([
+    { code: 'table-grew', subject: 'db', params: { table: 'orders', before: null, now: 5, ...DATES } },
   ]);
 });
 
@@ -159,9 +180,13 @@ test('an accepted change says why it was accepted', () => {
   };
   const observed = judge(now, { accepted: [accepted] });
   expect(observed).toMatchObject({ differences: [] });
-  expect('comparison' in observed && observed.comparison?.changes[0]?.text).toBe(
-    'table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10 (accepted: moved to the archive)',
-  );
+  const change = findingOf(observed, 'table-lost-rows');
+  expect(change).toMatchObject({
+    subject: 'db',
+    is: 'remark',
+    params: { ...ITEMS_LOST, because: BECAUSE.accepted('moved to the archive') },
+  });
+  expect('comparison' in observed && observed.comparison?.changes[0]?.text).toBe(change.text);
 });
 
 test.for([

@@ -146,25 +146,37 @@ test('parts that are all of the backup add up to its time, with one start', () =
 
 test.for([
   [90, false, { differences: [] }],
-  [110, false, { unproven: expect.stringContaining('not exact enough') }],
+  [110, false, { reasons: [{ code: 'full-recovery-may-miss-rto', is: 'doubt' }] }],
   [
     130,
     false,
-    { differences: [expect.stringMatching(/would take about 2 min 10.*, but the RTO is 1 min 40 s/)] },
+    {
+      reasons: [
+        {
+          code: 'full-recovery-would-miss-rto',
+          is: 'fault',
+          params: { estimateSeconds: 130, isLowerBound: false, rtoSeconds: 100 },
+        },
+      ],
+    },
   ],
-  [90, true, { unproven: expect.stringContaining('at least') }],
+  [
+    90,
+    true,
+    { reasons: [{ code: 'full-recovery-time-unknown', is: 'doubt', params: { isLowerBound: true } }] },
+  ],
 ] as const)('an estimate of %i s beside an RTO of 100 s', ([whole, isLowerBound, observed]) => {
   const fact = { estimate: { seconds: whole - 10, isLowerBound, method: '' } };
   expect(judgeEstimate([{ fact, seconds: 5 }], { tonight: 15, rto: 100 })).toMatchObject(observed);
 });
 
 test.for([
-  [5, 'even this partial recovery missed the RTO of 10.0 s, and a full one would take at least as long'],
-  [25, 'even this partial recovery missed the RTO of 10.0 s, and a full one would take about 35.0 s'],
-] as const)('a partial recovery that misses the RTO, with an estimate of %i s', ([seconds, detail]) => {
+  [5, { isFullLonger: false }],
+  [25, { isFullLonger: true, estimateSeconds: 35, isLowerBound: false }],
+] as const)('a partial recovery that misses the RTO, with an estimate of %i s', ([seconds, params]) => {
   const fact = { estimate: { seconds, isLowerBound: false, method: '' } };
   expect(judgeEstimate([{ fact, seconds: 5 }], { tonight: 15, rto: 10 })).toMatchObject({
-    differences: [detail],
+    reasons: [{ code: 'partial-recovery-missed-rto', is: 'fault', params: { rtoSeconds: 10, ...params } }],
   });
 });
 

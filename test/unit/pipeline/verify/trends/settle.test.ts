@@ -115,7 +115,11 @@ describe('a volume', () => {
     );
     expect(describeChanges(compared, listChanges(compared), String)).toMatchObject([
       {
-        finding: { text: '3 folders with a generated name (data) changed since 2026-03-10: 1 new, 2 gone' },
+        finding: {
+          code: 'generated-folders-changed',
+          subject: 'data',
+          params: { folders: 3, added: 1, gone: 2, earlierDate: '2026-03-10' },
+        },
         isLoss: false,
       },
     ]);

@@ -62,29 +62,29 @@ test('passes where a restarted manager is locked and its key opens it', async ()
   expect(calls).toEqual(['stop', 'unlock', 'ready']);
 });
 
-test.for<[string, FakeOptions, string, readonly string[]]>([
+test.for<[string, FakeOptions, object, readonly string[]]>([
   [
     'is not in its swarm',
     { now: 'inactive' },
-    'manager-1: expected its swarm to be active, it is inactive',
+    { code: 'manager-not-active', subject: 'manager-1', params: { state: 'inactive' } },
     [],
   ],
-  ['has autolock off', { autolock: false }, 'expected autolock on, got off', []],
-  ['has a plain key', { encrypted: false }, 'manager-1: its key is not encrypted', []],
+  ['has autolock off', { autolock: false }, { code: 'autolock-off' }, []],
+  ['has a plain key', { encrypted: false }, { code: 'manager-key-not-encrypted', subject: 'manager-1' }, []],
   [
     'is open after a restart',
     { restarted: 'active' },
-    'manager-1: expected it to be locked after a restart, it is active',
+    { code: 'manager-not-locked', subject: 'manager-1', params: { state: 'active' } },
     ['stop', 'ready'],
   ],
   [
     'needs another key',
     { opensWith: 'another' },
-    'manager-1: the unlock key of the swarm does not open it: invalid key',
+    { code: 'unlock-key-rejected', subject: 'manager-1', params: { error: 'invalid key' } },
     ['stop'],
   ],
-])('fails where a manager %s', async ([, options, difference, expectedCalls]) => {
+])('fails where a manager %s', async ([, options, fault, expectedCalls]) => {
   const { swarm, calls } = fakeSwarm(options);
-  expect(await swarmLocked(swarm).observe()).toMatchObject({ differences: [difference] });
+  expect(await swarmLocked(swarm).observe()).toMatchObject({ reasons: [{ ...fault, is: 'fault' }] });
   expect(calls).toEqual(expectedCalls);
 });

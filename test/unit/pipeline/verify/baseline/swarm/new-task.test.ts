@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { newTaskHasItsFiles } from '../../../../../../src/pipeline/verify/baseline/swarm/new-task.ts';
 import { readMountedFiles } from '../../../../../../src/pipeline/verify/baseline/mounted.ts';
+import { WHY_UNREAD } from '../../../../../../src/pipeline/verify/baseline/wording.ts';
 import type { Program } from '../../../../../support/in-memory-engine.ts';
 import { createInMemorySwarm } from '../../../../../support/in-memory-swarm.ts';
 
@@ -27,7 +28,7 @@ const prints =
 test('accepts a new task with the same secret, and finds one with another', async () => {
   expect(await observe(prints('secret'))).toMatchObject({ compared: 1, differences: [] });
   expect(await observe(prints('secret'), prints('other'))).toMatchObject({
-    differences: [expect.stringMatching(/^mounted file: \/run\/secrets\/key in web/)],
+    reasons: [{ code: 'mounted-file-changed', subject: '/run/secrets/key in web', is: 'fault' }],
   });
 });
 
@@ -37,6 +38,19 @@ test('is unproven, with the reason, where the image has no program that reads fi
     stderr: 'exec: "cat": executable file not found in $PATH',
   });
   expect(await observe(missing)).toMatchObject({
-    unproven: expect.stringMatching(/\/run\/secrets\/key in web \(unreadable: exit code 127, exec: "cat"/),
+    reasons: [
+      {
+        code: 'baseline-lacks-mounted-files',
+        is: 'doubt',
+        params: {
+          files: [
+            {
+              file: '/run/secrets/key in web',
+              reason: expect.stringContaining(WHY_UNREAD.failed(127, 'exec: "cat"')),
+            },
+          ],
+        },
+      },
+    ],
   });
 });

@@ -36,9 +36,19 @@ test('accepts managers that raft and every node know at their addresses', async 
 test('finds an old address in raft, and one that a worker still uses', async () => {
   const observed = await managersAtTheirAddresses(swarmWith('10.1.0.9', '10.1.0.9')).observe();
   expect(observed).toMatchObject({
-    differences: [
-      'raft: expected manager-1 at 10.1.0.3, got 10.1.0.9',
-      'worker-1: looks for a manager at 10.1.0.9, but no manager has that address',
+    reasons: [
+      {
+        code: 'raft-has-wrong-address',
+        subject: 'manager-1',
+        is: 'fault',
+        params: { expected: '10.1.0.3', address: '10.1.0.9' },
+      },
+      {
+        code: 'node-has-wrong-manager-address',
+        subject: 'worker-1',
+        is: 'fault',
+        params: { address: '10.1.0.9' },
+      },
     ],
   });
 });
@@ -55,9 +65,9 @@ test('finds a swarm with another id and another node', async () => {
   }).observe();
   expect(observed).toMatchObject({
     compared: 4,
-    differences: expect.arrayContaining([
-      expect.stringContaining('identity: cluster'),
-      expect.stringContaining('identity: node worker-1'),
+    reasons: expect.arrayContaining([
+      expect.objectContaining({ code: 'identity-changed', subject: 'cluster', is: 'fault' }),
+      expect.objectContaining({ code: 'identity-changed', subject: 'node worker-1', is: 'fault' }),
     ]),
   });
 });
@@ -80,8 +90,8 @@ test('finds a lost manager that was replaced and still counts for the quorum', a
   expect(await managersReachable(swarm, 2).observe()).toMatchObject({ differences: [] });
   members.push(managerOf('manager-3', 'new', 'reachable'));
   expect(await managersReachable(swarm, 3).observe()).toMatchObject({
-    differences: [
-      'manager-3: the manager that it replaced still counts for the quorum: docker node demote lost',
+    reasons: [
+      { code: 'replaced-manager-in-quorum', subject: 'manager-3', is: 'fault', params: { nodeId: 'lost' } },
     ],
   });
 });
@@ -96,10 +106,12 @@ test('finds that there is no manager, and does not judge one that can’t be ask
   refuse(new Error('connect ECONNREFUSED'));
   await expect(check.observe()).rejects.toMatchObject({ code: 'no-manager', blame: 'harness' });
   refuse(new EngineError(503, 'This node is not a swarm manager.'));
-  const expected = 'expected 1 reachable managers, got 0';
-  expect(await check.observe()).toMatchObject({
-    differences: [`${expected}: no manager answers: manager-1: This node is not a swarm manager.`],
+  const unreachable = (error: string) => ({
+    reasons: [{ code: 'no-manager-reachable', is: 'fault', params: { expected: 1, error } }],
   });
+  expect(await check.observe()).toMatchObject(
+    unreachable('no manager answers: manager-1: This node is not a swarm manager.'),
+  );
   await manager.destroy();
-  expect(await check.observe()).toMatchObject({ differences: [`${expected}: no manager runs`] });
+  expect(await check.observe()).toMatchObject(unreachable('no manager runs'));
 });

@@ -25,29 +25,28 @@ const was: MountedVolume = {
 };
 
 const PLACE = 'shop_web.1: /srv/files';
-const differencesTo = (now: MountedVolume | undefined) =>
-  volumeDifferences(PLACE, was, now).map(({ text }) => text.replace(`${PLACE}: `, ''));
+const differencesTo = (now: MountedVolume | undefined) => volumeDifferences(PLACE, was, now);
 
 test('finds an unchanged volume equal, also with other data in it', () => {
   expect(differencesTo({ ...was, entries: 9, unwritable: 0 })).toEqual([]);
 });
 
-test.for<[Partial<MountedVolume>, RegExp]>([
-  [{ volume: 'anonymous' }, /^volume: expected shop_files, got anonymous$/],
-  [{ driver: 'nfs' }, /^driver: /],
-  [{ owner: '0:0' }, /^owner of its root directory: expected 1000:1000, got 0:0$/],
-  [{ mode: '0755' }, /^mode of its root directory: expected 0750, got 0755$/],
-  [{ entries: 0 }, /^is empty \(12 entries before\)$/],
-  [{ isWritable: false }, /can't create files in its root directory/],
-  [{ unreadable: 1 }, /can't read 1 of 12 entries \(0 before\)/],
-  [{ unwritable: 12 }, /can't write 12 of 12 entries \(2 before\)/],
-  [{ copies: 2 }, /^volume shop_files exists on 2 nodes \(1 before\)/],
-])('finds %o', ([changed, sentence]) => {
-  expect(differencesTo({ ...was, ...changed })).toEqual([expect.stringMatching(sentence)]);
+test.for<[Partial<MountedVolume>, string, object]>([
+  [{ volume: 'anonymous' }, 'mounted-volume-replaced', { before: 'shop_files', now: 'anonymous' }],
+  [{ driver: 'nfs' }, 'mounted-volume-driver-changed', { before: 'local', now: 'nfs' }],
+  [{ owner: '0:0' }, 'mounted-volume-owner-changed', { before: '1000:1000', now: '0:0' }],
+  [{ mode: '0755' }, 'mounted-volume-mode-changed', { before: '0750', now: '0755' }],
+  [{ entries: 0 }, 'mounted-volume-empty', { entriesBefore: 12 }],
+  [{ isWritable: false }, 'mounted-volume-root-unwritable', {}],
+  [{ unreadable: 1 }, 'mounted-volume-entries-unreadable', { denied: 1, entries: 12, deniedBefore: 0 }],
+  [{ unwritable: 12 }, 'mounted-volume-entries-unwritable', { denied: 12, entries: 12, deniedBefore: 2 }],
+  [{ copies: 2 }, 'mounted-volume-on-more-nodes', { volume: 'shop_files', nodes: 2, nodesBefore: 1 }],
+])('finds %o', ([changed, code, params]) => {
+  expect(differencesTo({ ...was, ...changed })).toMatchObject([{ code, subject: PLACE, params }]);
 });
 
 test('finds a volume that no running task mounts', () => {
-  expect(differencesTo(undefined)).toEqual(['no running task mounts a volume there']);
+  expect(differencesTo(undefined)).toMatchObject([{ code: 'mounted-volume-missing', subject: PLACE }]);
 });
 
 test('lists what a container wrote, without mounts, directories on the path to them and ephemeral files', () => {
@@ -98,7 +97,14 @@ test('does not take a mounted secret or config for data, whether its path is rel
   engine.containers.changes = async () => paths.map((Path) => ({ Path, Kind: 1 }));
   expect(await dataInVolumes(swarm, { ephemeral: [] }).observe()).toMatchObject({
     compared: 1,
-    differences: [expect.stringMatching(/^web\S+: \/token: written outside of every volume/)],
+    reasons: [
+      {
+        code: 'data-outside-volumes',
+        subject: expect.stringMatching(/^web\S+$/),
+        is: 'fault',
+        params: { paths: ['/token'], more: 0 },
+      },
+    ],
   });
 });
 
@@ -126,12 +132,17 @@ async function observePinned({ constraints = [], mount = VOLUME, mode }: Deploye
 test('finds a service that may start where its volume is not', async () => {
   expect(await observePinned({})).toMatchObject({
     compared: 1,
-    differences: [
-      'db: may start on manager-1, worker-1, worker-2, and finds an empty data on all but one of them',
+    reasons: [
+      {
+        code: 'service-not-pinned',
+        subject: 'db',
+        is: 'fault',
+        params: { nodes: ['manager-1', 'worker-1', 'worker-2'], volumes: ['data'] },
+      },
     ],
   });
   expect(await observePinned({ constraints: ['node.role == worker'] })).toMatchObject({
-    differences: [expect.stringContaining('worker-1, worker-2')],
+    reasons: [{ code: 'service-not-pinned', is: 'fault', params: { nodes: ['worker-1', 'worker-2'] } }],
   });
 });
 
@@ -146,7 +157,7 @@ test('does not call a service pinned just because the swarm has one node', async
 
 test('finds a service that may start nowhere', async () => {
   expect(await observePinned({ constraints: ['node.labels.data == here'] })).toMatchObject({
-    differences: [expect.stringContaining('no active node meets its constraints')],
+    reasons: [{ code: 'no-node-meets-constraints', is: 'fault' }],
   });
 });
 
