@@ -66,7 +66,7 @@ export interface Loaded {
   /** What is in the database right after the load, before any application writes to it. */
   readonly counted: Counted;
   readonly warnings: readonly string[];
-  /** Those of the warnings that have a code of their own. */
+  /** Those of the warnings that are not just the server's own words. */
   readonly codedWarnings?: readonly Finding[];
   /** Why it does not prove that the user's own server takes the dump. */
   readonly unproven?: Finding | undefined;
@@ -74,6 +74,17 @@ export interface Loaded {
   readonly uncounted?: string;
   /** Whether it has roles, and none with a password. */
   readonly hasLostPasswords?: boolean;
+}
+
+export type Warned = Pick<Loaded, 'warnings' | 'codedWarnings'>;
+
+/** @param all a string is a server's own words */
+export function warnOf(all: readonly (Finding | string)[]): Warned {
+  const codedWarnings = all.filter((one) => typeof one !== 'string');
+  return {
+    warnings: all.map((one) => (typeof one === 'string' ? one : one.text)),
+    ...(codedWarnings.length > 0 && { codedWarnings }),
+  };
 }
 
 /** For a dump that loaded without an error. @param error why the drill could not count */

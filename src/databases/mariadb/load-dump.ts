@@ -1,6 +1,7 @@
 // Loads a dump that someone else made into the running server of a service.
 import type { Readable } from 'node:stream';
 import type { Counted } from '../../model/contents.ts';
+import type { Finding } from '../../model/finding.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import { quoteName } from './sql.ts';
 import { step } from '../../support/trace.ts';
@@ -12,7 +13,7 @@ import { loadSql, requireNone } from './load/load.ts';
 import { warnOfLostCharacters } from './lost-characters.ts';
 import { findServer, LOAD_OPTIONS, query, type MariadbService } from './server.ts';
 import { askOwn, cannotAsk, unasked, COUNT_YOURSELF } from '../../support/own-question.ts';
-import { notCounted } from '../dumps.ts';
+import { notCounted, warnOf } from '../dumps.ts';
 import { HOW_TO_LET_IN } from './logins.ts';
 
 /** What a dump brought, counted in the server. */
@@ -23,6 +24,8 @@ export interface LoadedDump {
   readonly counted: Counted;
   /** What is probably wrong with the dump, though the server took it. */
   readonly warnings: readonly string[];
+  /** The same with their codes, if there are any. */
+  readonly codedWarnings?: readonly Finding[];
   /** The service's own database if it has tables, otherwise the first one that has. */
   readonly database: string;
   /** All databases that have tables of the dump. */
@@ -108,7 +111,7 @@ export async function loadMariadbDump(
     tables: Object.keys(tables).length,
     rows: Object.values(tables).reduce((sum, rows) => sum + rows, 0),
     counted,
-    warnings: [...warnings, ...found.lost],
+    ...warnOf([...warnings, ...found.lost]),
     database: databases.find((name) => name === preferred) ?? first,
     databases,
     isKnownComplete,

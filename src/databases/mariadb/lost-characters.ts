@@ -1,9 +1,10 @@
 // Characters that a dump lost: `utf8` of MariaDB and MySQL has no emoji, and the dump program writes a question mark for each.
-import { count } from '../../support/count.ts';
+import type { Finding } from '../../model/finding.ts';
 import { unescapePrinted } from '../common/row-source.ts';
 import { quoteName, quoteText } from './sql.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { query, type MariadbServer } from './server.ts';
+import { found } from './wording.ts';
 
 /** More would take too long, and a table that loses one loses many. */
 const SAMPLED_ROWS = 10_000;
@@ -15,7 +16,7 @@ export async function warnOfLostCharacters(
   server: MariadbServer,
   databases: readonly string[],
   characterSets: ReadonlySet<string>,
-): Promise<string[]> {
+): Promise<Finding[]> {
   const [characterSet] = characterSets;
   if (characterSet === undefined || [...characterSets].some((name) => WIDE.test(name))) return [];
   const columns = await query(
@@ -33,11 +34,8 @@ export async function warnOfLostCharacters(
     const sample = `SELECT ${names} FROM ${quoteName(database)}.${quoteName(table)} LIMIT ${SAMPLED_ROWS}`;
     return `SELECT ${index} FROM (${sample}) AS sample WHERE concat_ws('\\n', ${names}) REGEXP '(^|[[:space:]])[?]' LIMIT 1;`;
   });
-  const found = await query(server, statements.join('\n'));
-  const [first] = found.map((index) => [...tables.keys()][Number(index)]);
+  const affected = await query(server, statements.join('\n'));
+  const [first] = affected.map((index) => [...tables.keys()][Number(index)]);
   if (first === undefined) return [];
-  const others = found.length > 1 ? ` and ${count(found.length - 1, 'more table')}` : '';
-  return [
-    `emoji in ${first}${others} have probably become question marks: the dump was written in ${characterSet}, which cannot store emoji (use --default-character-set=utf8mb4)`,
-  ];
+  return [found('dump-lost-emoji', { table: first, moreTables: affected.length - 1, characterSet })];
 }

@@ -78,7 +78,7 @@ export async function loadPostgresDump(
     rows: rows.reduce((sum, one) => sum + one, 0),
     /** Names of another database than the service's own have it in front. */
     counted,
-    warnings: loading.warnings,
+    ...loading.warned,
     /** As after `pg_dumpall --no-role-passwords`. */
     hasLostPasswords:
       [ofRoles?.roles, script.roles].includes('without passwords') &&

@@ -74,20 +74,20 @@ def unistr(text):
 
 
 def check(database):
-    """Raises the first damage, and returns warnings."""
+    """Raises the first damage, and returns whether a full-text index differs from its table."""
     found = database.execute("PRAGMA integrity_check(1)").fetchone()[0]
     if found == "ok":
-        return []
+        return False
     if FULL_TEXT.match(found):
         found = next((line for (line,) in database.execute("PRAGMA integrity_check") if not FULL_TEXT.match(line)), None)
     if found is not None:
         raise sqlite3.DatabaseError(found)
-    return ["a full-text index differs from its table: rebuild the index if searches miss rows"]
+    return True
 
 
 def read(database):
     """Returns the rows of each table, and a hash of each definition, that of a table without its name, which may change."""
-    warnings = check(database)
+    index_differs = check(database)
     tables, definitions = {}, {}
     objects = database.execute("SELECT type, name, tbl_name, sql FROM sqlite_master WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite_%'")
     for kind, name, table, sql in objects.fetchall():
@@ -99,7 +99,7 @@ def read(database):
         definitions[label] = hashlib.sha256(sql.encode()).hexdigest()[:12]
     if not tables:
         raise sqlite3.DatabaseError("the dump has no table")
-    return {"tables": tables, "definitions": definitions, "warnings": warnings}
+    return {"tables": tables, "definitions": definitions, "fullTextDiffers": index_differs}
 
 
 def remove_temporary_files():

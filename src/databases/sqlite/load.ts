@@ -9,6 +9,8 @@ import { harmlessOfDatabase } from '../../support/redaction/database.ts';
 import { DUMP_KIND_NAMES, openDump } from '../common/dump-format.ts';
 import { prepareVolume, runAsRoot, type ServiceVolume } from '../../lab/containers/volume.ts';
 import { cannotAsk } from '../../support/own-question.ts';
+import { warnOf } from '../dumps.ts';
+import { found } from './wording.ts';
 
 const readProgram = (): string => readFileSync(join(import.meta.dirname, 'load-sqlite.py'), 'utf8');
 
@@ -68,9 +70,9 @@ export async function loadSqlite(
     );
     throw isRejected ? failed : cannotAsk('check the database', failed, AS_FILES);
   }
-  const { tables, definitions, warnings } = JSON.parse(output) as {
+  const { tables, definitions, fullTextDiffers } = JSON.parse(output) as {
     readonly tables: Numbers;
-    readonly warnings: readonly string[];
+    readonly fullTextDiffers: boolean;
     readonly definitions: Readonly<Record<string, string>>;
   };
   const rows = Object.values(tables);
@@ -78,6 +80,6 @@ export async function loadSqlite(
     tables: rows.length,
     rows: rows.reduce((sum, one) => sum + one, 0),
     counted: { amounts: { tables }, flaws: {}, definitions },
-    warnings,
+    ...warnOf(fullTextDiffers ? [found('dump-full-text-index-stale')] : []),
   };
 }

@@ -63,7 +63,7 @@ const withWarning = (loaded: Loaded, warning: Finding): Loaded => ({
   codedWarnings: [...(loaded.codedWarnings ?? []), warning],
 });
 
-/** Returns each warning as a finding. Those of the database's own loader share one code. */
+/** Returns each warning as a finding. A server's own words share one code. */
 export const warningsOf = ({ warnings, codedWarnings = [] }: Loaded): Finding[] =>
   warnings.map(
     (warning) =>

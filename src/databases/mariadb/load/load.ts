@@ -4,6 +4,7 @@ import { type DrillError, finding, usage } from '../../../support/errors.ts';
 import { DUMP_KIND_NAMES, openDump } from '../../common/dump-format.ts';
 import { listRefused } from '../../common/refused.ts';
 import type { MariadbServer } from '../server.ts';
+import { found } from '../wording.ts';
 import { harmlessOfDatabase } from '../../../support/redaction/database.ts';
 import { readOwnAccounts } from './accounts.ts';
 import { DumpNotes } from './notes.ts';
@@ -40,11 +41,13 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
       'the dump does not say which database it belongs to',
       "Add `database: <name>` to this dump's entry under `restore` in the drill file, or to the options of `dump()` in a TypeScript drill. Or set MARIADB_DATABASE or MYSQL_DATABASE for the service in the compose file.",
     );
-  const stops = `${server.client} stops before the end of the dump unless you pass --force: ${harmless}`;
   return {
     notes,
     problems: [flawOf(server, notes), problem],
-    warnings: harmless === undefined ? [] : [stops],
+    warnings:
+      harmless === undefined
+        ? []
+        : [found('dump-needs-force-option', { client: server.client, error: harmless })],
   };
 }
 
@@ -71,10 +74,10 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
 
 /** @param loaded what there is now, for the output @throws DrillError the first problem, with the others in its output */
 export function requireNone(problems: Problems, loaded: string): void {
-  const found = problems.filter((one) => one !== undefined);
-  const [first] = found;
+  const present = problems.filter((one) => one !== undefined);
+  const [first] = present;
   if (first === undefined) return;
   const { code, node = '', hint = '', message } = first;
-  const reasons = new Set(found.flatMap((one) => (one.output || one.message).split('\n')));
+  const reasons = new Set(present.flatMap((one) => (one.output || one.message).split('\n')));
   throw finding(message, { code, node, hint, output: listRefused(loaded, [...reasons]), isOwnOutput: true });
 }

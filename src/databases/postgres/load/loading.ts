@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import { finding } from '../../../support/errors.ts';
 import type { Dump } from '../../common/dump-format.ts';
 import { listRefused } from '../../common/refused.ts';
+import { type Warned, warnOf } from '../../dumps.ts';
 import type { PostgresServer } from '../server.ts';
 import { asSql, versionIn } from './archive.ts';
 import { explainRefusal } from './hints.ts';
@@ -41,8 +42,8 @@ export class Loading {
   }
 
   /** What the server did not take, and nothing depends on. */
-  get warnings(): string[] {
-    return this.#problems.list({ isHarmless: true });
+  get warned(): Warned {
+    return warnOf(this.#problems.listWarnings());
   }
 
   /**

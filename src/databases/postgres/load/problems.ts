@@ -1,7 +1,9 @@
 // What psql reports of a script: which errors mean nothing, and what of the others can be shown. They quote rows, and passwords of roles.
+import type { Finding } from '../../../model/finding.ts';
 import { harmlessOfDatabase } from '../../../support/redaction/database.ts';
 import { noteGaps } from '../../../support/redaction/left-out.ts';
 import { FUNCTION_FAILED } from './hints.ts';
+import { found } from './wording.ts';
 
 const LINE = /^psql:(?:<stdin>:\d+:)? (ERROR|FATAL|PANIC|error|STATEMENT): +(?:([0-9A-Z]{5}): )?(.*)$/;
 
@@ -12,7 +14,7 @@ export class Problems {
   /** The last one that ended a connection, or is of psql itself. */
   last: string | undefined;
   /** Each reason once, in the order in which they came, with whether it is harmless: everything is restored in spite of it. */
-  readonly #found = new Map<string, boolean>();
+  readonly #found = new Map<string, { readonly reason: Finding | string; readonly isHarmless: boolean }>();
   #pending: { readonly state: string; readonly text: string } | undefined;
 
   take(line: string): void {
@@ -31,7 +33,13 @@ export class Problems {
   /** Returns the reasons of those that are harmless, or of those that are not. */
   list({ isHarmless }: { readonly isHarmless: boolean }): string[] {
     this.#add('');
-    return [...this.#found].filter(([, is]) => is === isHarmless).map(([reason]) => reason);
+    return [...this.#found].filter(([, one]) => one.isHarmless === isHarmless).map(([text]) => text);
+  }
+
+  /** Returns the harmless ones. A string is the server's own words. */
+  listWarnings(): (Finding | string)[] {
+    this.#add('');
+    return [...this.#found.values()].filter(({ isHarmless }) => isHarmless).map(({ reason }) => reason);
   }
 
   #add(statement: string): void {
@@ -39,19 +47,20 @@ export class Problems {
     const { state, text } = this.#pending;
     this.#pending = undefined;
     if (isExpected(state, text, statement)) return;
-    if (MESSAGE.test(statement)) return this.#note(WRITTEN_ALONG, true);
+    if (MESSAGE.test(statement)) return this.#note(found('dump-has-log-messages'), true);
     const said = withoutRows(state, text);
     const view = /^REFRESH MATERIALIZED VIEW (.+);$/.exec(statement)?.[1];
     const rule = /^(?:CREATE UNIQUE INDEX|ALTER TABLE ONLY) [^;]+/.exec(state === '23505' ? statement : '');
     const reason = view
-      ? `the materialized view ${view} could not be refreshed: ${said}`
+      ? found('materialized-view-not-refreshed', { view, error: said })
       : said + (rule ? ` (${rule[0]})` : '');
     const isHarmless = view === undefined ? HARMLESS.test(statement) : FAR.test(state);
     this.#note(reason, isHarmless);
   }
 
-  #note(reason: string, isHarmless: boolean): void {
-    if (this.#found.size < MOST && !this.#found.has(reason)) this.#found.set(reason, isHarmless);
+  #note(reason: Finding | string, isHarmless: boolean): void {
+    const text = typeof reason === 'string' ? reason : reason.text;
+    if (this.#found.size < MOST && !this.#found.has(text)) this.#found.set(text, { reason, isHarmless });
   }
 }
 const MOST = 1000;
@@ -61,8 +70,6 @@ const FAR = /^(?:08|HV|42P01|55000)/;
 
 /** `docker exec -t` puts what the server or pg_dump reports into the dump. Up to its first statement, a setting, psql takes it for one. */
 const MESSAGE = /^(?:WARNING|NOTICE|DETAIL|HINT|pg_dump(?:all)?): /;
-const WRITTEN_ALONG =
-  'the dump contains log messages, as happens with `docker exec -t`: remove -t, or messages may end up between rows';
 
 /**
  * Settings that this server does not know; tablespaces: tables are then in the default one; statistics of a newer version, which the server

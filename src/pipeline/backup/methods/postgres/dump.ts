@@ -93,7 +93,7 @@ export const postgresDump = (): Method<PostgresService, PostgresService, void> =
         );
         if (missing) throw missing;
       });
-      for (const warning of loading.warnings) await step(warning, () => undefined);
+      for (const warning of loading.warned.warnings) await step(warning, () => undefined);
     },
   });
 

@@ -1,0 +1,9 @@
+import type { found } from '../../../../../src/databases/postgres/load/wording.ts';
+import type { Samples } from '../../../../support/findings.ts';
+
+export const samples: Samples<typeof found> = {
+  'dump-has-log-messages': [],
+  'materialized-view-not-refreshed': [
+    { view: 'public.near_tools', error: 'could not connect to server "hq"' },
+  ],
+};
