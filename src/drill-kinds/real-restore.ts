@@ -23,6 +23,8 @@ export {
 } from '../pipeline/locate/search/gaps-search.ts';
 export type { Unused } from '../pipeline/locate/unused.ts';
 export { adviseOnUnused, describeUnused } from '../pipeline/locate/wording/unused.ts';
+export type { JudgedGap } from '../pipeline/verify/checks/restored.ts';
+export { found as foundGap, WHY_GAP } from '../pipeline/verify/checks/wording/gaps.ts';
 
 // 4. Restore the data.
 export { putFiles } from '../pipeline/restore/bring-files.ts';

@@ -5,6 +5,8 @@ import {
   adviseOnUnused,
   describeEntry,
   type FoundData,
+  foundGap,
+  type JudgedGap,
   type MissingEntry,
   nameInDrill,
   type Search,
@@ -12,22 +14,22 @@ import {
   searchNearby,
   sortPlaces,
   type Unused,
+  WHY_GAP,
 } from '../../../drill-kinds/real-restore.ts';
+import type { Finding } from '../../../model/finding.ts';
 import { findKept, type KeptPlace } from '../../../project/mounts/kept.ts';
 import { reasonOf } from '../../../support/errors.ts';
 import { yamlLine } from '../../../support/yaml.ts';
 import type { Job } from './job.ts';
 import { note, type Row } from './row.ts';
 
-export interface Gap {
+export type Gap = JudgedGap & {
   /** The volume or bind mount as a drill file names it, or the path of a dump in the backup. */
   readonly name: string;
-  /** Whether the drill declares it `empty`. Such a gap does not change the result. */
-  readonly isDeclared: boolean;
   readonly reason: string;
   /** The change to the drill file that closes the gap. */
   readonly fix: string;
-}
+};
 
 export async function findGaps(job: Job): Promise<Gap[]> {
   const { missingEntries, unused = [] } = job.found;
@@ -47,17 +49,23 @@ export async function findGaps(job: Job): Promise<Gap[]> {
 export const describeGaps = (gaps: readonly Gap[]): Row[] =>
   gaps.map(({ name, reason, fix }) => note(name, `not restored: ${reason}`, fix));
 
-const gapOfMissing = (entry: MissingEntry, { stacks }: Job): Gap => ({
-  name: nameInDrill(entry, stacks),
-  isDeclared: false,
-  reason: `the drill has no restore target for ${entry.text}`,
-  fix: describeEntry(entry),
-});
+function gapOfMissing(entry: MissingEntry, { stacks }: Job): Gap {
+  const { name, services, why } = entry.target;
+  const params = { subject: nameInDrill(entry, stacks), target: { name, services, why } };
+  return {
+    name: params.subject,
+    isDeclared: false,
+    reason: WHY_GAP.withoutTarget(params),
+    finding: foundGap('data-not-restored', params),
+    fix: describeEntry(entry),
+  };
+}
 
 const gapOfUnused = (unused: Unused): Gap => ({
   name: unused.pattern,
   isDeclared: false,
-  reason: `no restore target covers ${unused.what}`,
+  reason: WHY_GAP.unused(unused.data),
+  finding: foundGap('unused-data-not-restored', { subject: unused.pattern, ...unused.data }),
   fix: `In the drill file, ${adviseOnUnused(unused)}.`,
 });
 
@@ -80,11 +88,13 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
     .filter((place) => !isBackupInput(place))
     .map(async (place): Promise<Gap[]> => {
       const name = entryNameOf(place, stack, job);
-      const gap = (reason: string, fix: string): Gap[] => [
+      const about = { subject: name, service: place.service.name };
+      const gap = (reason: string, finding: Finding, fix: string): Gap[] => [
         {
           name,
           isDeclared: false,
-          reason: `service ${place.service.name} is excluded by \`leave-out\` in the drill file, and ${reason}`,
+          reason,
+          finding,
           fix: `${fix} If the data is not needed, set \`${yamlLine({ [name]: { empty: '<why>' } })}\` in \`restore\`.`,
         },
       ];
@@ -93,13 +103,17 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
         const data = (await nearby(place)) ?? (place.role === 'data' ? await everywhere(place) : undefined);
         if (!data) return [];
         const loadDump = `A dump can only be loaded into a running database server: remove ${place.service.name} from \`leave-out\`, and add the dump to \`restore\`.`;
+        const params = { ...about, pattern: data.pattern };
         return gap(
-          `the backup has this service's data at ${data.pattern}`,
+          WHY_GAP.leftOut(params),
+          foundGap('left-out-data-not-restored', params),
           data.isDump ? loadDump : adviseEntry(name, data, job),
         );
       } catch (error) {
+        const params = { ...about, error: reasonOf(error) };
         return gap(
-          `swarm-drill could not check whether the backup has data for this service: ${reasonOf(error)}`,
+          WHY_GAP.unsearched(params),
+          foundGap('left-out-data-search-failed', params),
           'Fix this error and repeat the command, to learn whether the restore skips any backed-up data.',
         );
       }

@@ -23,6 +23,8 @@ export interface MissingTarget {
   readonly mend?: string;
 }
 
+export type NamedTarget = Pick<MissingTarget, 'name' | 'services' | 'why'>;
+
 interface Empty {
   readonly subject: string;
   readonly isTypeScript: boolean;
@@ -77,7 +79,7 @@ export const describeUnknownClone = (doubt: string | undefined): string =>
   `project files are taken from this machine, because git cannot list what a fresh clone contains (${doubt})`;
 
 /** Returns e.g. `./conf (used by service web, but the path does not exist on this machine)`. */
-export function describeTarget({ name, services, why }: MissingTarget): string {
+export function describeTarget({ name, services, why }: NamedTarget): string {
   const who =
     services.length === 0
       ? []

@@ -55,7 +55,7 @@ export const adviseOnUnused = ({
 }): string =>
   `${advice}. If this data is not needed, add \`${yamlLine({ unused: { [pattern]: '<why>' } })}\` at the top level of the drill file`;
 
-function nameData(data: UnusedData): string {
+export function nameData(data: UnusedData): string {
   if ('newerThan' in data) return `a newer backup than ${data.newerThan}`;
   if ('isRoles' in data) return 'a file with roles';
   if ('isDump' in data)

@@ -2,13 +2,12 @@
 import type { Check } from '../../../model/check.ts';
 import { unproven } from '../../../model/observation.ts';
 import type { RestoredStacks } from './restored.ts';
-import { DOES_NOT_PROVE, found, NAME } from './wording/gaps.ts';
+import { DOES_NOT_PROVE, NAME } from './wording/gaps.ts';
 
 /** Returns a required check that is unproven, or none if every gap is declared. */
 export function allDataIsRestored({ gaps = [] }: Pick<RestoredStacks, 'gaps'>): Check[] {
-  const open = gaps.filter(({ isDeclared }) => !isDeclared);
-  if (open.length === 0) return [];
-  const doubts = open.map(({ name, reason }) => found('data-not-restored', { subject: name, reason }));
+  const doubts = gaps.flatMap((gap) => (gap.isDeclared ? [] : gap.finding));
+  if (doubts.length === 0) return [];
   return [
     {
       kind: 'all-data-restored',

@@ -3,6 +3,7 @@ import type { Remembering } from '../application/findings.ts';
 import type { Before } from '../application/services/seen.ts';
 import type { Volume } from '../../../lab/containers/volume.ts';
 import type { Counted } from '../../../model/contents.ts';
+import type { Finding } from '../../../model/finding.ts';
 import { monotonic } from '../../../support/clock.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Session } from '../../deploy/session.ts';
@@ -13,6 +14,10 @@ import type { Question } from '../expect/question.ts';
 import type { FoundInStores } from '../../restore/restore-stacks.ts';
 import type { RestoredData } from '../../restore/restored-data.ts';
 import type { FollowedRunbook } from '../../restore/runbook/follow-runbook.ts';
+
+/** A gap that the drill declares `empty` does not change the result. */
+export type JudgedGap =
+  { readonly isDeclared: true } | { readonly isDeclared: false; readonly finding: Finding };
 
 /** The stacks with their restored data. */
 export interface Filled {
@@ -28,7 +33,7 @@ export interface Filled {
   /** Set by a TypeScript drill, which may have restored only these. Checks must leave its other data in place. */
   readonly replaced?: { readonly mounts: readonly Volume[]; readonly servers: readonly ServiceFacts[] };
   /** Data that the plan of a real restore has found, and does not restore. */
-  readonly gaps?: readonly { readonly name: string; readonly reason: string; readonly isDeclared: boolean }[];
+  readonly gaps?: readonly JudgedGap[];
 }
 
 /** The same after their services were started, with what these answered. */

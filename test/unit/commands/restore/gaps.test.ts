@@ -2,15 +2,19 @@ import { expect, test } from 'vitest';
 import { sampleFiles } from '../../../../src/pipeline/locate/search/gaps-sample.ts';
 import type { StoredFile } from '../../../../src/sources/store.ts';
 import { allDataIsRestored } from '../../../../src/pipeline/verify/checks/gaps.ts';
+import { found } from '../../../../src/pipeline/verify/checks/wording/gaps.ts';
 import type { Gap } from '../../../../src/commands/restore/plan/gaps.ts';
 
 const declared: Gap = { name: 'cache', isDeclared: true, reason: 'it is declared empty', fix: '' };
-const open: Gap = { name: 'radio', isDeclared: false, reason: 'it has no entry', fix: '' };
+const finding = found('data-not-restored', { subject: 'radio', target: { name: 'radio', services: [] } });
+const open: Gap = { name: 'radio', isDeclared: false, reason: 'it has no entry', finding, fix: '' };
 
 test('a gap leaves a required check unproven', async () => {
   const [check] = allDataIsRestored({ gaps: [declared, open] });
   expect(check?.required).toBe(true);
-  expect(await check?.observe()).toMatchObject({ unproven: 'radio was not restored: it has no entry' });
+  expect(await check?.observe()).toMatchObject({
+    reasons: [{ code: 'data-not-restored', subject: 'radio', is: 'doubt' }],
+  });
 });
 
 test('a declared gap adds no check', () => {
