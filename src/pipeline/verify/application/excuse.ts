@@ -1,9 +1,7 @@
 // Turns a finding about absent files or rows into a remark, if the restore matches production's manifest.
 import type { Finding } from '../../../model/finding.ts';
 
-type Worded = Pick<Finding, 'text'> & Partial<Pick<Finding, 'params'>>;
-
-export const asInProduction = <T extends Worded>(finding: T): Omit<T, 'is'> & { readonly is: 'remark' } => ({
+export const asInProduction = <T extends Finding>(finding: T): Omit<T, 'is'> & { readonly is: 'remark' } => ({
   ...finding,
   text: `${finding.text} (the same in production, according to its manifest)`,
   params: { ...finding.params, isAsInProduction: true },

@@ -3,39 +3,24 @@ import { acceptCommand, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights, rememberCheckNight } from '../trends/check-nights.ts';
 import { contentsFile } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
+import { found } from '../../../drill/wording.ts';
 import type { Exclusion, FindingFact, Observation } from '../../../model/check.ts';
 import type { Accepted } from '../../../model/contents.ts';
-import {
-  type Advice,
-  type Finding as Coded,
-  joinMessages,
-  statementOf,
-  toMessage,
-  wholeOf,
-} from '../../../model/finding.ts';
+import { type Finding as Coded, joinMessages, statementOf, wholeOf } from '../../../model/finding.ts';
 import { type Listed, notChecked, observed, unproven } from '../../../model/observation.ts';
 import { utcNow } from '../../../support/clock.ts';
 import { asInProduction } from './excuse.ts';
 import { describeAccepted } from './wording/checks.ts';
 
-/** The comparison with production's manifest has findings without a code. Reports have only their text. */
-export interface Finding extends Partial<Omit<Coded, 'text' | 'advice'>> {
+export interface Finding extends Coded {
   /** What `accept` calls it: `attachment.uuid`, `web:80`. */
   readonly thing: string;
-  readonly text: string;
-  /** What to do, if the usual advice of its check does not fit. */
-  readonly advice?: Advice | undefined;
   readonly is: FindingFact['is'];
   /** How much is wrong. */
   readonly number: number;
   /** An acceptance of so many covers it. Default: `number`. */
   readonly coveredBy?: number;
 }
-
-type Worded = Pick<Finding, keyof Coded>;
-
-/** For absent files or rows, if the restore matches production's manifest. */
-export const excuse = (text: string): FindingFact => ({ text: asInProduction({ text }).text, is: 'remark' });
 
 /** Returns a `Past` that also turns the findings into remarks that production shares. */
 export const excusing = (past: Past, isShared: (finding: Finding) => boolean): Past => ({
@@ -65,15 +50,15 @@ export interface Judged {
   /** What was seen, for a check that passes, or that had nothing to compare. */
   readonly detail: string;
   /** `detail` as data, if nothing was compared. */
-  readonly whyNotChecked?: readonly Worded[];
+  readonly whyNotChecked?: readonly Coded[];
   readonly excluded?: readonly Exclusion[];
 }
 
 export type Detail = Pick<Judged, 'detail' | 'whyNotChecked'>;
 
 /** Returns the detail of a check that has compared nothing. */
-export const notCheckedFor = (reasons: readonly Worded[]): Detail => ({
-  detail: wholeOf(joinMessages(reasons.map(toCoded))),
+export const notCheckedFor = (reasons: readonly Coded[]): Detail => ({
+  detail: wholeOf(joinMessages(reasons)),
   whyNotChecked: reasons,
 });
 
@@ -103,8 +88,7 @@ export async function readPast(subject: string, { drillFile, reports, isAside }:
     },
     async conclude(judged) {
       if (file !== undefined && isAside !== true) await rememberCheckNight(file, subject, toNight(judged));
-      const seen = observe(judged, (thing) => acceptCommand(drill, thing, reports));
-      return { ...seen, reasons: (seen.reasons ?? []).filter(({ code }) => code !== NO_CODE) };
+      return observe(judged, (thing) => acceptCommand(drill, thing, reports));
     },
   };
 }
@@ -113,7 +97,7 @@ const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({
   ...finding,
   is: 'remark',
   params: { ...finding.params, acceptedBecause: because },
-  text: describeAccepted(statementOf(toMessage(finding)), because),
+  text: describeAccepted(statementOf(finding), because),
   cause: undefined,
   advice: undefined,
 });
@@ -137,25 +121,15 @@ function observe(judged: Judged, accept: (thing: string) => string): Observation
   const findings = judged.findings
     .toSorted((a, b) => WORST_FIRST[a.is] - WORST_FIRST[b.is])
     .slice(0, MOST)
-    .map(({ thing, is, ...one }): Listed => ({
-      ...toCoded(one),
-      is,
-      ...(is !== 'remark' && { accept: accept(thing) }),
+    .map(({ thing, ...one }): Listed => ({
+      ...one,
+      ...(one.is !== 'remark' && { accept: accept(thing) }),
     }));
   const faults = findings.filter(({ is }) => is === 'fault');
   const doubts = findings.filter(({ is }) => is === 'doubt');
   if (faults[0]) return observed({ compared, differences: faults, detail: faults[0], excluded, findings });
   if (doubts.length > 0) return unproven(doubts, { findings });
   if (compared > 0) return observed({ compared, differences: [], detail, excluded, findings });
-  const [reason = toCoded({ text: detail }), ...others] = whyNotChecked.map(toCoded);
+  const [reason = found('nothing-to-compare'), ...others] = whyNotChecked;
   return notChecked(reason, { detail: joinMessages([reason, ...others]), findings });
 }
-
-const NO_CODE = '';
-
-const toCoded = ({ code = NO_CODE, subject, params = {}, ...sentence }: Worded): Coded => ({
-  code,
-  subject,
-  params,
-  ...toMessage(sentence),
-});

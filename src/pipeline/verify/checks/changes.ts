@@ -1,5 +1,6 @@
 // Compares what came back with the backups before, and with production where its backup job wrote down what there was.
 import { acceptCommand, readAccepted } from '../trends/accepted.ts';
+import { type CheckNight, readCheckNights } from '../trends/check-nights.ts';
 import type { Compared } from '../trends/compared.ts';
 import { findDeletedTogether } from '../trends/deleted-together.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
@@ -62,7 +63,8 @@ async function compareAll(
       before: withoutRepeats([...earlier, ...(known[name] ?? [])], night.now),
     }),
   );
-  const deletions = findDeletedTogether(nights, (table) => namesFiles(table, known));
+  const lastRowsCheck = file === undefined ? undefined : (await readCheckNights(file, '/rows')).at(-1);
+  const deletions = findDeletedTogether(nights, (table) => namesFiles(table, lastRowsCheck));
   const observations = new Map<string, Observation>();
   const added: Record<string, readonly Contents[]> = {};
   for (const { of, now, before, problem: unreadable, smaller = [] } of nights) {
@@ -122,8 +124,8 @@ function whyUnproven(
 }
 
 /** The check `rows-find-files` runs earlier, and records each column that names files as `table.column`. */
-const namesFiles = (table: string, known: Remembered): boolean =>
-  Object.keys(known['/rows']?.at(-1)?.definitions ?? {}).some((column) => column.startsWith(`${table}.`));
+const namesFiles = (table: string, night: CheckNight | undefined): boolean =>
+  Object.keys(night?.usual ?? {}).some((column) => column.startsWith(`${table}.`));
 
 /** Before the drill named a folder in the tar, all files were in that folder: they can't be compared with what is in it. */
 function withoutOtherTops(known: Remembered, stored: readonly StoredTarget[]): Remembered {

@@ -1,5 +1,5 @@
 // The words of the checks that compare a volume or bind mount with production's manifest.
-import { defineFindings, type Params } from '../../../../model/finding.ts';
+import { defineFindings, type Finding } from '../../../../model/finding.ts';
 import { count } from '../../../../support/count.ts';
 import { formatSize } from '../../../../support/size.ts';
 
@@ -77,10 +77,7 @@ export const describeComparedFiles = (files: number, hashed: number): string =>
 /** For a mount that several nodes have. */
 export const onNode = (text: string, node: string): string => `${text} (node ${node})`;
 
-export const foundOnNode = <T extends { readonly text: string; readonly params?: Params }>(
-  finding: T,
-  node: string,
-): T => ({
+export const foundOnNode = <T extends Finding>(finding: T, node: string): T => ({
   ...finding,
   text: onNode(finding.text, node),
   params: { ...finding.params, node },
