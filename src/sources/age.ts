@@ -7,11 +7,18 @@ import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
 import { isCalledZip } from '../support/file-extensions.ts';
 import { isNamedAsManifest } from './manifest-name.ts';
+import {
+  DATE_IN_NAME,
+  describeConflict,
+  describeFuture,
+  DUMP_HEADER,
+  FILE_TIME,
+  nameBoth,
+  nameTimeOf,
+  NEWEST_FILE,
+} from './wording.ts';
 
 export type Age = NonNullable<ReturnType<typeof decideAge>>;
-
-/** Of a folder without a date: nobody may have changed anything since, though it is copied each night. */
-export const NEWEST_FILE = 'its newest file';
 
 /** What jobs write beside a backup, about it. */
 export const ABOUT = /(?<=[^/])\.(?:counts|(?:md5|sha\d+)(?:sums?)?|sig|log)$/i;
@@ -32,28 +39,19 @@ export function decideAge(evidence: readonly Evidence[], now: Date) {
   const finer = others.find(
     (one) => one.within < within && one.at >= best.at - AHEAD && one.at <= best.at + within,
   );
-  const by = finer ? `${best.by} and ${finer.by}` : best.by;
+  const by = finer ? nameBoth(best.by, finer.by) : best.by;
   const at = Math.min((finer ?? best).at, Number(now));
   const differing = others.filter((one) => Math.abs(one.at - at) > DAY + one.within);
   return {
     at: new Date(at),
     by,
     /** What speaks against it, one sentence each: a date in the future, evidence that differs by more than a day. */
-    doubts: [
-      ...future.map((one) => `${one.by} says ${formatDate(one.at)}, which is in the future`),
-      ...differing.map((one) => `${by} says ${formatDate(at)}, but ${one.by} says ${formatDate(one.at)}`),
-    ],
+    doubts: [...future.map(describeFuture), ...differing.map((one) => describeConflict({ by, at }, one))],
   };
 }
 
-export const formatDate = (time: Date | number): string =>
-  `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-
 export const says = (by: string, date: WrittenDate | Date | undefined): Evidence[] =>
   date === undefined ? [] : [{ by, ...(date instanceof Date ? { at: Number(date), within: 0 } : date) }];
-
-/** The last evidence: copying a file may change it. */
-export const FILE_TIME = 'its modification time';
 
 const headers = new WeakMap<StoredFile, Promise<DumpHeader | undefined>>();
 
@@ -78,18 +76,18 @@ export async function evidenceOf(
 ): Promise<Evidence[]> {
   if (file.type !== 'directory') {
     return [
-      ...says('the dump itself', await readHeader(point, file)),
-      ...says('its name', name),
+      ...says(DUMP_HEADER, await readHeader(point, file)),
+      ...says(DATE_IN_NAME, name),
       ...says(FILE_TIME, new Date(file.changedAt)),
     ];
   }
   const known = [...point.evidence];
   // The time of a directory changes with each file that is removed from it.
-  if (known.length === 0) known.push(...says('its name', name), ...(await timeOfCopy(point, file)));
+  if (known.length === 0) known.push(...says(DATE_IN_NAME, name), ...(await timeOfCopy(point, file)));
   const [best] = known;
   const isDated = best !== undefined && best.by !== FILE_TIME;
   // 2026-12-22 may be from the last minute of that day: the files in it tell the hour.
-  const isVague = best?.by === 'its name' && best.within > DAY;
+  const isVague = best?.by === DATE_IN_NAME && best.within > DAY;
   if (isDated && !point.isSlow && !isVague) return known;
   let [oldest, newest, newestLink] = [Infinity, 0, 0];
   let future: number | undefined;
@@ -121,5 +119,5 @@ const dateInside = (stored: Readable, file: StoredFile, point: RecoveryPoint) =>
 async function timeOfCopy(point: RecoveryPoint, { path }: StoredFile): Promise<Evidence[]> {
   const [copy = ''] = /^.*?\/[a-z]+\.\d+(?=\/|$)/i.exec(path) ?? [];
   const self = copy && iterate(await point.list([copy])).find((one) => one.path === copy);
-  return self ? says(`the time of ${copy}`, new Date(self.changedAt)) : [];
+  return self ? says(nameTimeOf(copy), new Date(self.changedAt)) : [];
 }

@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
 import type { WrittenDate } from '../support/dates-in-names.ts';
-import { ABOUT, type Age, DAY, decideAge, evidenceOf, FILE_TIME, says } from './age.ts';
+import { ABOUT, type Age, DAY, decideAge, evidenceOf, says } from './age.ts';
+import { DATE_IN_NAME, FILE_TIME } from './wording.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
 
 /** A file that the application uses, which a backup may contain as a plain copy or as an export. */
@@ -46,7 +47,7 @@ export async function ageOfCopy(
   if (!name && !tar && point.takenAt) return ageIn(point);
   const age = !name && tar ? tar.age : await ageIn(onlyBeside(undated, file));
   // The job may have copied the file some hours after it named the backup.
-  const own = decideAge([...says('its name', name), ...says(FILE_TIME, new Date(file.changedAt))], now);
+  const own = decideAge([...says(DATE_IN_NAME, name), ...says(FILE_TIME, new Date(file.changedAt))], now);
   const delay = Number(own?.at) - Number(age?.at);
   return delay > 0 && delay < DAY ? own : age;
 }

@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
 import { readNames } from '../support/dates-in-names.ts';
-import { ABOUT, NEWEST_FILE } from './age.ts';
+import { ABOUT } from './age.ts';
+import { NEWEST_FILE } from './wording.ts';
 import { decrypt } from './archives/decrypt.ts';
 import { splitAtTar } from './archives/inside.ts';
 import { entriesOf, pathIn } from './entries.ts';

@@ -1,6 +1,6 @@
 // The machines whose backups a store has, and how messages name them.
 import { groupBy } from '../support/backports/backports.ts';
-import { formatDate } from './age.ts';
+import { formatDate } from './wording.ts';
 import type { RecoveryPoint } from './store.ts';
 
 /** Docker and Kubernetes name each new container anew: that is the name of no machine. */

@@ -1,6 +1,7 @@
 // Notices a dump that was not made anew: its job failed, and the next one backed up what was still there from the night before.
 import { HOUR } from '../support/dates-in-names.ts';
 import { DAY } from './age.ts';
+import { DATE_IN_NAME } from './wording.ts';
 import type { Wanted } from './last-night.ts';
 import { describePoint } from './machines.ts';
 import { type Match, newestIn } from './match.ts';
@@ -30,7 +31,7 @@ export async function findUnchanged(
   const [last, before, third] = own;
   const at = Number(age.at);
   // A name alone may have the time of any zone.
-  if (!last || !before || !third || match.file.type !== 'file' || age.by === 'its name') return undefined;
+  if (!last || !before || !third || match.file.type !== 'file' || age.by === DATE_IN_NAME) return undefined;
   if (at > timeOf(before) || at <= timeOf(third)) return undefined;
   const interval = timeOf(last) - timeOf(before);
   const hadNew = async (one: RecoveryPoint): Promise<boolean> => {

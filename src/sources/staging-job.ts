@@ -4,6 +4,7 @@ import { DAY } from './age.ts';
 import { findIn } from './find.ts';
 import type { Match } from './match.ts';
 import type { RecoveryPoint } from './store.ts';
+import { LAST_NEW_COPY } from './wording.ts';
 
 /** How much the intervals of a scheduled job may differ. */
 const JITTER = HOUR / 6;
@@ -28,5 +29,5 @@ export async function dateByStagingJob(match: Match, points: readonly RecoveryPo
   if (interval < HOUR - JITTER || interval > DAY + JITTER) return match;
   const oldest = (await versionBefore(previous)) ?? -Infinity;
   if (Math.abs(previous - oldest - interval) > JITTER) return match;
-  return { ...match, age: { ...age, at: first.takenAt, by: 'the last snapshot with a new copy of it' } };
+  return { ...match, age: { ...age, at: first.takenAt, by: LAST_NEW_COPY } };
 }

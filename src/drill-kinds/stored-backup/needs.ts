@@ -3,7 +3,7 @@ import { basename, relative } from 'node:path';
 import type { CheckedNeed } from '../../drill/conditions.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { parseImageName } from '../../lab/named/name.ts';
-import { NEWEST_FILE } from '../../sources/age.ts';
+import { NEWEST_FILE } from '../../sources/wording.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { formatAge } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';

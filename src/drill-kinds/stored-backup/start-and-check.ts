@@ -53,7 +53,7 @@ export async function startAndCheck(
   );
   // The services already run, and a bad manifest is no fault of the restore.
   const { usable, problems } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
-  for (const problem of problems) onRemark(`not compared with production: ${problem}`);
+  for (const { text } of problems) onRemark(`not compared with production: ${text}`);
   const checks = selectChecks(
     { ...started, found: { ...found, manifests: { usable, problems: [] } }, releasedAt, questions, answers },
     // A restore does not change the history of drills.

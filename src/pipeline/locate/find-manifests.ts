@@ -6,13 +6,16 @@ import {
 } from '../verify/trends/manifest-nodes.ts';
 import { contentsFile, readContents } from '../verify/trends/remembered.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
-import { DAY, NEWEST_FILE } from '../../sources/age.ts';
+import { DAY } from '../../sources/age.ts';
+import { NEWEST_FILE } from '../../sources/wording.ts';
 import { utcNow } from '../../support/clock.ts';
+import { hintOf, reasonOf } from '../../support/errors.ts';
 import { findAreas, findPreviousAreas, type RestoredItem, withSameNight } from './manifests/areas.ts';
 import { type FoundManifests, judgeManifests } from './manifests/judge.ts';
 import { type Area, listByName, listByPattern } from './manifests/list-files.ts';
-import { describeProblem, readClosest, type ReadFile } from './manifests/read-files.ts';
+import { readClosest, type ReadFile } from './manifests/read-files.ts';
 import { proposeManifestLine } from './manifests/advice.ts';
+import { found } from './manifests/wording.ts';
 import type { Contents } from '../../model/contents.ts';
 import type { StoredItem } from '../../sources/store.ts';
 
@@ -38,7 +41,7 @@ export const findManifests = async (
     ? NONE
     : search(stored, options).catch((error: unknown) => ({
         usable: [],
-        problems: [`the search for the manifest failed: ${describeProblem(error)}`],
+        problems: [found('manifest-search-failed', { error: reasonOf(error), hint: hintOf(error) })],
       }));
 
 async function search(stored: readonly RestoredItem[], options: ManifestOptions): Promise<FoundManifests> {
@@ -72,16 +75,14 @@ async function search(stored: readonly RestoredItem[], options: ManifestOptions)
   };
   // A previous backup that can't be read is no fault of this one.
   const expected = memory.nodes ?? (history ? await readPreviousNodes().catch(() => []) : []);
-  const { nodes, ...found } = judgeManifests(files, {
+  const { nodes, ...judged } = judgeManifests(files, {
     nodes: expected,
     until: at === undefined ? undefined : newest,
   });
   await memory.save(nodes);
-  if (!advice) return found;
-  if (setting === undefined) return found.problems.length > 0 ? found : { ...found, advice };
-  const remedy =
-    'Correct `manifest` in the drill file. Or run `swarm-drill manifest --output <file>` in production before each backup, so that the backup has the file at that path.';
-  return { usable: [], problems: [`this backup has no manifest at ${setting}. ${remedy}`] };
+  if (!advice) return judged;
+  if (setting === undefined) return judged.problems.length > 0 ? judged : { ...judged, advice };
+  return { usable: [], problems: [found('manifest-not-found', { pattern: setting })] };
 }
 
 async function openMemory({ history, at, setting }: ManifestOptions) {

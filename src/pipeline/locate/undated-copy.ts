@@ -1,7 +1,8 @@
 // Dates what rarely changes in a plain directory copy, which has no date of its own, by the other directories that the drill restores from it.
 // The rest of the store is no evidence: it may belong to other jobs and machines.
 import { embeddedDatabaseAt } from '../../databases/recognise.ts';
-import { ABOUT, DAY, formatDate, NEWEST_FILE } from '../../sources/age.ts';
+import { ABOUT, DAY } from '../../sources/age.ts';
+import { describeAssumedCopy, NEWEST_FILE } from '../../sources/wording.ts';
 import { findIn, startOf } from '../../sources/find.ts';
 import type { Store, StoredItem } from '../../sources/store.ts';
 import { mayBeExport } from './exports.ts';
@@ -38,7 +39,7 @@ export async function dateByOtherDirectories(
       dated = { ...item, changedAt: new Date(at), datedIn: path };
   }
   if (Number(dated.changedAt) - Number(item.changedAt) <= DAY) return dated;
-  const doubt = `${item.path} is unchanged since ${formatDate(item.changedAt)}, and is assumed to be copied with ${dated.datedIn}`;
+  const doubt = describeAssumedCopy(item.path, item.changedAt, dated.datedIn);
   return { ...dated, doubts: [...item.doubts, doubt] };
 }
 

@@ -4,7 +4,8 @@ import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { z } from 'zod';
 import { type DatedName, readNames } from '../../support/dates-in-names.ts';
-import { FILE_TIME, says } from '../age.ts';
+import { says } from '../age.ts';
+import { DATE_IN_NAME, FILE_TIME } from '../wording.ts';
 import { DIRECTORY } from '../directory/directory.ts';
 import { matches } from '../find.ts';
 import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
@@ -92,7 +93,7 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
     const { series: named, date } = written[index] as DatedName;
     // The job may have begun to encrypt them.
     const series = withoutArchiveExtension(named);
-    const evidence = [...says('its name', date), ...says(FILE_TIME, new Date(changedAt))];
+    const evidence = [...says(DATE_IN_NAME, date), ...says(FILE_TIME, new Date(changedAt))];
     const open = async (): Promise<Readable> => unseal(await location.open(name), keys);
     const inWords = <T>(work: Promise<T>): Promise<T> =>
       work.catch((error: unknown) => {

@@ -14,7 +14,8 @@ import {
   type StoredTarget,
   storesOf,
 } from '../../../src/pipeline/locate/find-stored.ts';
-import { DAY, NEWEST_FILE } from '../../../src/sources/age.ts';
+import { DAY } from '../../../src/sources/age.ts';
+import { NEWEST_FILE } from '../../../src/sources/wording.ts';
 import type { StoreSource } from '../../../src/sources/kinds.ts';
 import { needs, skipWithout } from '../../support/needs.ts';
 import { initRestic } from '../../support/restic.ts';

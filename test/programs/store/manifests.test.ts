@@ -53,7 +53,7 @@ async function find(from: StoreSource, path: string, options: Parameters<typeof 
     { history, ...options },
   );
   const ages = usable.map(({ manifest }) => (NOW - Date.parse(manifest.endedAt)) / 3_600_000);
-  return { item, ages, problems: problems.join('\n'), advice };
+  return { item, ages, problems: problems.map(({ text }) => text).join('\n'), advice };
 }
 
 interface Kind {

@@ -4,7 +4,7 @@ import { collectDrills } from '../../../records/history/drill-history.ts';
 import { readHistory } from '../../../records/history/history.ts';
 import { type Occurrence, readReport } from '../../../records/history/past-run.ts';
 import { formatRoughly } from '../../../support/size.ts';
-import { formatDate } from '../../../sources/age.ts';
+import { formatDate } from '../../../sources/wording.ts';
 import { formatAge, formatSeconds } from '../../../support/clock.ts';
 import { count } from '../../../support/count.ts';
 import { reasonOf } from '../../../support/errors.ts';

@@ -14,7 +14,7 @@ import { namesStacks } from '../../../project/drill-file/definition.ts';
 import { isFromBackup, type Target } from '../../../project/drill-file/targets.ts';
 import { findPath } from '../../../project/mounts/lookup.ts';
 import { ownWordsOf } from '../../../project/compose/own-words.ts';
-import { formatDate } from '../../../sources/age.ts';
+import { formatDate } from '../../../sources/wording.ts';
 import { DrillError, usage } from '../../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../../support/project.ts';
 import { listNeeded } from './needed.ts';

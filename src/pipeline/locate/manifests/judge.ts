@@ -1,9 +1,10 @@
 // Decides which manifests describe this backup, and which are damaged, stale or absent.
 import type { Manifest } from '../../verify/production/manifest/format.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
-import { formatAge } from '../../../support/clock.ts';
 import { MAX_GAP } from './areas.ts';
 import type { ReadFile } from './read-files.ts';
+import { found } from './wording.ts';
+import type { Finding } from '../../../model/finding.ts';
 import type { ManifestAdvice } from '../../../model/production.ts';
 
 export interface FoundManifests {
@@ -13,8 +14,8 @@ export interface FoundManifests {
     readonly path: string;
     readonly pointName: string;
   }[];
-  /** Each is a sentence with its remedy. */
-  readonly problems: readonly string[];
+  /** The text of each includes its remedy. */
+  readonly problems: readonly Finding[];
   /** Set if the backup job writes no manifest yet. */
   readonly advice?: ManifestAdvice;
 }
@@ -28,9 +29,6 @@ interface Expected {
 
 /** In ms. A job may run every quarter of an hour. */
 const LATER_RUN = 5 * 60_000;
-
-const REMEDY =
-  'Run `swarm-drill manifest` in production right before each backup, and include its output file (the list of production data) in the backup. Or set `manifest: false` in the drill file, to skip the comparison with production.';
 
 /** @param files the closest to the backup first @returns also the nodes that the next drill must expect */
 export function judgeManifests(
@@ -62,16 +60,15 @@ export function judgeManifests(
     usable: usable.map(({ manifest, path, pointName }) => ({ manifest, path, pointName })),
     problems: [
       ...unreadable,
-      ...stale.map(
-        (one) =>
-          `the manifest ${one.path} in ${one.pointName} is ${formatAge(ageOf(one) / 1000)} older than the backup. ${REMEDY}`,
+      ...stale.map((one) =>
+        found('manifest-too-old', {
+          path: one.path,
+          recoveryPoint: one.pointName,
+          secondsBeforeBackup: ageOf(one) / 1000,
+        }),
       ),
       // An unreadable file does not name its node.
-      ...(absent.length > unreadable.length
-        ? [
-            `this backup has no manifest of ${absent.join(', ')}, although an earlier backup had one. ${REMEDY}`,
-          ]
-        : []),
+      ...(absent.length > unreadable.length ? [found('node-manifest-missing', { nodes: absent })] : []),
     ],
     nodes: [...[...usable, ...stale].map(({ manifest }) => manifest.node), ...absent].sort(),
   };

@@ -2,12 +2,15 @@
 import type { Manifest } from '../../verify/production/manifest/format.ts';
 import { NO_MANIFEST } from '../../verify/production/manifest/lines.ts';
 import { readManifest } from '../../verify/production/manifest/read.ts';
-import { decideAge, FILE_TIME, says } from '../../../sources/age.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { decideAge, says } from '../../../sources/age.ts';
+import { DATE_IN_NAME, FILE_TIME } from '../../../sources/wording.ts';
 import { decrypt } from '../../../sources/archives/decrypt.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { HOUR, readNames } from '../../../support/dates-in-names.ts';
 import { DrillError, finding, hintOf, reasonOf } from '../../../support/errors.ts';
 import type { Candidate } from './list-files.ts';
+import { found } from './wording.ts';
 
 const MAX_FILES = 100;
 /** Numbers in host names can look like dates, so files of one series that are this close are all read. */
@@ -21,11 +24,8 @@ export interface ReadFile {
   /** In ms: from the manifest, or from the file if it is unreadable. */
   readonly writtenAt: number;
   readonly manifest?: Manifest;
-  readonly problem?: string;
+  readonly problem?: Finding;
 }
-
-export const describeProblem = (error: unknown): string =>
-  `${reasonOf(error)}. ${hintOf(error) ?? 'Check the backup. Or set `manifest: false` in the drill file, to skip the comparison with production.'}`;
 
 /** Skips the applications' own files. @param time of the backup, in ms @returns the closest to that time first */
 export async function readClosest(candidates: readonly Candidate[], time: number): Promise<ReadFile[]> {
@@ -33,7 +33,7 @@ export async function readClosest(candidates: readonly Candidate[], time: number
   const names = readNames(candidates.map(({ file }) => ({ name: file.path, changedAt: file.changedAt })));
   const dated = candidates.map((one, index) => {
     const { changedAt } = one.file;
-    const evidence = [...says('its name', names[index]?.date), ...says(FILE_TIME, new Date(changedAt))];
+    const evidence = [...says(DATE_IN_NAME, names[index]?.date), ...says(FILE_TIME, new Date(changedAt))];
     return { ...one, writtenAt: Number(decideAge(evidence, new Date())?.at ?? changedAt) };
   });
   const series = groupBy(dated, ({ point }, index) => `${point.id}\n${names[index]?.series}`);
@@ -58,8 +58,9 @@ export async function readClosest(candidates: readonly Candidate[], time: number
       const manifest = await readManifest(open, `the manifest ${path} in ${point.name}`);
       read.push({ ...where, manifest, writtenAt: Date.parse(manifest.endedAt) });
     } catch (error) {
-      if (!(error instanceof DrillError && error.code === NO_MANIFEST))
-        read.push({ ...where, writtenAt, problem: describeProblem(error) });
+      if (error instanceof DrillError && error.code === NO_MANIFEST) continue;
+      const problem = found('manifest-unreadable', { path, error: reasonOf(error), hint: hintOf(error) });
+      read.push({ ...where, writtenAt, problem });
     }
   }
   return read.sort((a, b) => distance(a) - distance(b));

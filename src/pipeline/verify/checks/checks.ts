@@ -4,7 +4,7 @@ import type { CheckKind } from '../../../model/check-kinds.ts';
 import type { Check, Observation } from '../../../model/check.ts';
 import { type Finding, joinMessages } from '../../../model/finding.ts';
 import { observed, unproven } from '../../../model/observation.ts';
-import { NEWEST_FILE } from '../../../sources/age.ts';
+import { NEWEST_FILE } from '../../../sources/wording.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';

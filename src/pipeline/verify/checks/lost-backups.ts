@@ -2,7 +2,7 @@
 import { changeOf, findGone, reasonToRemove } from '../trends/gone.ts';
 import { changesOfRetained, compareRetained } from '../trends/retention.ts';
 import type { Accepted, Change, Contents, Retained } from '../../../model/contents.ts';
-import { NEWEST_FILE } from '../../../sources/age.ts';
+import { NEWEST_FILE } from '../../../sources/wording.ts';
 import { storeKindOf } from '../../../sources/kinds.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import type { RestoredStacks } from './restored.ts';

@@ -4,7 +4,7 @@ import { contentsFile, readContents } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Manifest } from '../production/manifest/format.ts';
 import type { Check, Observation } from '../../../model/check.ts';
-import { observed } from '../../../model/observation.ts';
+import { observed, unproven } from '../../../model/observation.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { once } from '../../../support/once.ts';
 import { asWallTime } from '../application/application.ts';
@@ -19,7 +19,7 @@ import { type MatchedMount, matchMounts } from '../production/mounts.ts';
 import { judgeProjects, matchProjects } from '../production/projects.ts';
 import { DATABASES_CHECK } from '../production/wording/databases.ts';
 import { MOUNT_DOES_NOT_PROVE, nameOfMountCheck } from '../production/wording/files.ts';
-import { MANIFEST_CHECK, PROVEN_BY_MANIFEST } from '../production/wording/manifests.ts';
+import { joinProblems, MANIFEST_CHECK, PROVEN_BY_MANIFEST } from '../production/wording/manifests.ts';
 import { type CheckContext, remembering, type RestoredStacks } from './restored.ts';
 
 /** Several checks need these results. The first one computes them, while the restored data is still there. */
@@ -73,7 +73,7 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
     ...MANIFEST_CHECK,
     observe: async () =>
       problems.length > 0
-        ? { unproven: problems.join(' ') }
+        ? unproven(problems, { detail: joinProblems(problems) })
         : observe('manifest', (past) => judgeProjects(manifests, asked.stacks, past)),
   };
   const ofMounts = [...groupBy(mounts, ({ name }) => name)].map(([name, copies]): Check => ({

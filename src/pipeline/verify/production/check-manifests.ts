@@ -32,5 +32,8 @@ export function checkManifests(
       : undefined;
     return { subject, state: 'ok', detail: describeManifest(path, manifest, own) };
   });
-  return [...found, ...problems.map((detail): CheckedNeed => ({ subject, state: 'unproven', detail }))];
+  return [
+    ...found,
+    ...problems.map(({ text }): CheckedNeed => ({ subject, state: 'unproven', detail: text })),
+  ];
 }

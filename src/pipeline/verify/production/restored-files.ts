@@ -2,7 +2,7 @@
 // service has generated since, such as a new key.
 import { posix } from 'node:path';
 import type { Volume } from '../../../lab/containers/volume.ts';
-import { NEWEST_FILE } from '../../../sources/age.ts';
+import { NEWEST_FILE } from '../../../sources/wording.ts';
 import { FileList } from '../../../sources/file-list.ts';
 import type { StoredFile } from '../../../sources/store.ts';
 import { iterate } from '../../../support/backports/backports.ts';

@@ -1,7 +1,7 @@
 // The words of the checks of the restore itself: the age of the backup, its files, its dumps, and the restore tool.
 import type { Check } from '../../../../model/check.ts';
 import { defineFindings } from '../../../../model/finding.ts';
-import { NEWEST_FILE } from '../../../../sources/age.ts';
+import { NEWEST_FILE } from '../../../../sources/wording.ts';
 import { formatAge, formatSeconds } from '../../../../support/clock.ts';
 import { count } from '../../../../support/count.ts';
 

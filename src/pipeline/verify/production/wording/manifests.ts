@@ -1,7 +1,7 @@
 // The words of the check of production's manifest itself, and what `validate` says about the manifest.
-import { defineFindings } from '../../../../model/finding.ts';
+import { defineFindings, type Message } from '../../../../model/finding.ts';
 import { describeAdvice, type ManifestAdvice } from '../../../../model/production.ts';
-import { formatDate } from '../../../../sources/age.ts';
+import { formatDate } from '../../../../sources/wording.ts';
 import { count } from '../../../../support/count.ts';
 import type { Manifest } from '../manifest/format.ts';
 
@@ -17,6 +17,11 @@ export const MANIFEST_CHECK = {
   name: "the backup has a current manifest of the drill's projects",
   doesNotProve: 'that production was intact when the manifest was written',
 } as const;
+
+/** Each problem ends with a period. */
+export const joinProblems = (problems: readonly Message[]): Message => ({
+  text: problems.map(({ text }) => text).join(' '),
+});
 
 export function describeWritten(manifests: readonly Manifest[]): string {
   const written = manifests.map(
