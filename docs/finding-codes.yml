@@ -161,7 +161,10 @@ data-in-anonymous-volume:
 data-not-restored:
   - subject: uploads
     params:
-      reason: the drill has no restore target for uploads (used by service web)
+      target:
+        name: uploads
+        services:
+          - web
     text: "uploads was not restored: the drill has no restore target for uploads (used by service web)"
 data-outside-volumes:
   - subject: shop_web.1
@@ -265,6 +268,10 @@ dump-became-smaller:
       before: 52000000
       now: 4100
     text: "the dump (db): 4,100 bytes on 2026-12-21, down from 52,000,000 on 2026-12-20"
+dump-full-text-index-stale:
+  - text: "a full-text index differs from its table: rebuild the index if searches miss rows"
+dump-has-log-messages:
+  - text: "the dump contains log messages, as happens with `docker exec -t`: remove -t, or messages may end up between rows"
 dump-has-no-rows:
   - subject: db
     params:
@@ -286,6 +293,22 @@ dump-loaded-into-unused-database:
       loadedInto: postgres
     text: "db: the dump was loaded into the database postgres, but during the drill the application created similar tables in the database shop, so it seems to use shop instead"
     advice: "If the dump was made from shop, add `database: shop` to the restore target db, so that the dump is loaded into that database. Otherwise, make the backup job dump shop. If shop needs no backup, accept this as expected"
+dump-lost-emoji:
+  - params:
+      table: shop.posts
+      moreTables: 0
+      characterSet: utf8
+    text: "emoji in shop.posts have probably become question marks: the dump was written in utf8, which cannot store emoji (use --default-character-set=utf8mb4)"
+  - params:
+      table: shop.posts
+      moreTables: 2
+      characterSet: utf8mb3
+    text: "emoji in shop.posts and 2 more tables have probably become question marks: the dump was written in utf8mb3, which cannot store emoji (use --default-character-set=utf8mb4)"
+dump-needs-force-option:
+  - params:
+      client: mariadb
+      error: "ERROR 1396 (HY000) at line 12: Operation CREATE USER failed for 'root'@'localhost'"
+    text: "mariadb stops before the end of the dump unless you pass --force: ERROR 1396 (HY000) at line 12: Operation CREATE USER failed for 'root'@'localhost'"
 dump-newer-than-image:
   - params:
       image: postgres:15-alpine
@@ -932,6 +955,18 @@ leader-count-wrong:
   - params:
       leaders: 0
     text: expected one leader, got 0
+left-out-data-not-restored:
+  - subject: music
+    params:
+      service: radio
+      pattern: /volumes/shop_music
+    text: "music was not restored: service radio is excluded by `leave-out` in the drill file, and the backup has this service's data at /volumes/shop_music"
+left-out-data-search-failed:
+  - subject: music
+    params:
+      service: radio
+      error: "restic: repository is already locked"
+    text: "music was not restored: service radio is excluded by `leave-out` in the drill file, and swarm-drill could not check whether the backup has data for this service: restic: repository is already locked"
 manager-count-wrong:
   - params:
       expected: 3
@@ -952,8 +987,33 @@ manager-not-locked:
     params:
       state: active
     text: "m2: expected it to be locked after a restart, it is active"
+manifest-not-found:
+  - params:
+      pattern: /backups/swarm-drill-manifest.json.gz
+    text: this backup has no manifest at /backups/swarm-drill-manifest.json.gz. Correct `manifest` in the drill file. Or run `swarm-drill manifest --output <file>` in production before each backup, so that the backup has the file at that path.
 manifest-of-other-projects:
   - text: the manifest has none of them
+manifest-search-failed:
+  - params:
+      error: "restic: repository is already locked"
+    text: "the search for the manifest failed: restic: repository is already locked. Check the backup. Or set `manifest: false` in the drill file, to skip the comparison with production."
+manifest-too-old:
+  - params:
+      path: /backups/swarm-drill-manifest.json.gz
+      recoveryPoint: snapshot 4f2a91c0
+      secondsBeforeBackup: 259200
+    text: "the manifest /backups/swarm-drill-manifest.json.gz in snapshot 4f2a91c0 is 3 d older than the backup. Run `swarm-drill manifest` in production right before each backup, and include its output file (the list of production data) in the backup. Or set `manifest: false` in the drill file, to skip the comparison with production."
+manifest-unreadable:
+  - params:
+      path: /backups/swarm-drill-manifest.json.gz
+      error: the manifest /backups/swarm-drill-manifest.json.gz in snapshot 4f2a91c0 has the newer format 2, and this version reads format 1
+      hint: Update swarm-drill on the machine that runs the drill.
+    text: the manifest /backups/swarm-drill-manifest.json.gz in snapshot 4f2a91c0 has the newer format 2, and this version reads format 1. Update swarm-drill on the machine that runs the drill.
+materialized-view-not-refreshed:
+  - params:
+      view: public.near_tools
+      error: could not connect to server "hq"
+    text: 'the materialized view public.near_tools could not be refreshed: could not connect to server "hq"'
 more-flawed-files:
   - subject: uploads
     params:
@@ -1151,6 +1211,12 @@ node-has-wrong-manager-address:
 node-knows-no-manager:
   - subject: w1
     text: "w1: knows no manager"
+node-manifest-missing:
+  - params:
+      nodes:
+        - node-2
+        - node-3
+    text: "this backup has no manifest of node-2, node-3, although an earlier backup had one. Run `swarm-drill manifest` in production right before each backup, and include its output file (the list of production data) in the backup. Or set `manifest: false` in the drill file, to skip the comparison with production."
 node-not-active:
   - subject: w1
     params:
@@ -1441,6 +1507,18 @@ restore-target-missing:
             empty: rebuilt at start
     text: the drill has no restore target for web:/tmp
     advice: "Add `web:/tmp: { empty: rebuilt at start }` under `restore` in the drill file. The text after `empty:` is your reason for starting without data. Or use the value `{ files: <path in the backup> }` to restore the data."
+  - subject: ./conf
+    params:
+      targets:
+        - name: ./conf
+          services:
+            - web
+            - worker
+          isBindMount: true
+          proposal:
+            files: TODO-path
+    text: the drill has no restore target for ./conf (used by services web and worker)
+    advice: "Add `./conf: { files: TODO-path }` under `restore` in the drill file, and replace TODO-path with the path in the backup. Or use the value `{ project: <reason> }` to use the files in your project directory, or `{ empty: <reason> }` to start without data."
   - subject: ./conf
     params:
       targets:
@@ -1944,6 +2022,12 @@ unlock-key-rejected:
     params:
       error: invalid key
     text: "m2: the unlock key of the swarm does not open it: invalid key"
+unused-data-not-restored:
+  - subject: /wiki-*.sql
+    params:
+      isDump: true
+      database: wiki
+    text: "/wiki-*.sql was not restored: no restore target covers the dump of the database wiki"
 vault-accepts-wrong-key:
   - text: "an artifact: can be decrypted with a new, unrelated key"
 vault-encryption-not-declared:

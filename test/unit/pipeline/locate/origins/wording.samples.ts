@@ -13,6 +13,7 @@ export const samples: Samples<typeof found> = {
         { name: 'web:/tmp', services: [], isBindMount: false, proposal: { empty: 'rebuilt at start' } },
       ],
     },
+    { subject: './conf', targets: [{ ...CONF, proposal: { files: 'TODO-path' } }] },
     { subject: './conf', targets: [{ ...CONF, why: WHY.changed, proposal: { project: 'TODO-why' } }] },
     { subject: './conf', targets: [{ ...CONF, why: WHY.absent, mend: MEND.absent }] },
     {
