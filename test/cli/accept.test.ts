@@ -8,6 +8,7 @@ import { describeChanges } from '../../src/pipeline/verify/trends/change-facts.t
 import { contentsFile, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import { rememberCheckNight } from '../../src/pipeline/verify/trends/check-nights.ts';
 import type { Contents } from '../../src/model/contents.ts';
+import { found } from '../../src/pipeline/verify/trends/wording/changes.ts';
 import { MAIN } from '../support/program.ts';
 
 const NIGHT: Contents = {
@@ -85,9 +86,12 @@ test('accepts that a backup was removed, and what is missing from the one that i
     'the newest backup is older than snapshot 5e6f7a8b of 2026-12-22 02:00 UTC, which came back before';
   const { exitCode, stdout } = await accept(name, 'order_items', '--because', 'it was broken');
   expect(exitCode).toBe(0);
-  expect(stdout).toContain(
-    `accepted: the newest backup is missing: an earlier run restored snapshot 5e6f7a8b of 2026-12-22 02:00 UTC, but this run found only older backups (db)`,
-  );
+  const { text } = found('newest-backup-gone', {
+    backup: 'snapshot 5e6f7a8b of 2026-12-22 02:00 UTC',
+    subject: 'db',
+    because: 'it was broken',
+  });
+  expect(stdout).toContain(`accepted: ${text}`);
   const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
   expect(written).toMatchObject({ changes: [{ name, takenAt: removed.takenAt }, { name: 'order_items' }] });
 });

@@ -12,9 +12,14 @@ import type { FoundBackup } from '../../src/drill-kinds/stored-backup/restorer.t
 import { needs } from '../support/needs.ts';
 import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
+import { findingOf, reasonsOf } from '../support/findings.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
-const LOST = '../.env has secrets that a restore needs, but no current copy of it was found';
+/** What the check sees if `.env` is in no backup. */
+const lost = (code = 'file-copy-missing', params = {}) => ({
+  result: 'unproven',
+  reasons: [{ code, is: 'doubt', subject: '../.env', params: { hasSecrets: true, ...params } }],
+});
 const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
 
 let home: string;
@@ -45,29 +50,31 @@ async function planOf(fields: object = {}): Promise<BackupPlan<FoundBackup>> {
   return (await loadDrillFile(join(home, 'notes/drills/notes.drill.yml'))).plan as never;
 }
 
-/** Returns what the check of a drill says. */
-async function check(fields: object = {}): Promise<string> {
+/** Returns what the check of a drill sees. Only a check that passes has a `detail`. */
+async function check(fields: object = {}) {
   const { findCopies = async () => [] } = await (await planOf(fields)).find({ at: undefined });
   const seen = await filesSurvive(findCopies).observe();
   expect(JSON.stringify(seen)).not.toContain('tulip');
-  const remarks = (seen.findings ?? []).map(({ text }) => `\nseen: ${text}`).join('');
-  if ('unproven' in seen && seen.isOpen) return `not checked: ${seen.unproven}${remarks}`;
-  return 'unproven' in seen ? `unproven: ${seen.unproven}` : `pass: ${seen.detail}${remarks}`;
+  const reasons = reasonsOf(seen);
+  if ('unproven' in seen) return { result: seen.isOpen ? 'not checked' : 'unproven', reasons };
+  return { result: 'pass', detail: seen.detail, reasons };
 }
+
+const remarkOn = (subject: string, code: string, params: object): unknown =>
+  expect.objectContaining({ code, subject, is: 'remark', params: expect.objectContaining(params) });
 
 test('a file with secrets and no copy leaves the drill unproven, and the printed line has to be filled in', async () => {
   const line = 'copies: { ../.env: <where a copy is> }';
-  expect(await check()).toMatch(`unproven: ${LOST}`);
-  expect(await check()).toContain(line);
+  expect(await check()).toMatchObject(lost());
   expect(await (await planOf()).check?.()).toContainEqual(
     expect.objectContaining({ subject: 'copies', state: 'unproven', fix: expect.stringContaining(line) }),
   );
   await expect(check({ copies: { '../.env': '<where a copy is>' } })).rejects.toThrow(
     /the location of a copy/,
   );
-  expect(await check({ copies: { '../.env': 'in the safe' } })).toMatch(
-    /^not checked: .*\.env is stored elsewhere according to `copies` in the drill file, but the drill cannot verify that copy/,
-  );
+  const stated = await check({ copies: { '../.env': 'in the safe' } });
+  expect(stated.result).toBe('not checked');
+  expect(findingOf(stated, 'file-copies-unverifiable').params).toEqual({ files: [{ name: '../.env' }] });
 });
 
 test.for([
@@ -81,13 +88,13 @@ test.for([
   ['RESTIC_PASSWORD=tulip', 'not checked'],
 ] as const)('without a copy, %j is named, and the result is: %s', async ([text, result]) => {
   await write('notes/.env', text);
-  expect(await check()).toMatch(
-    result === 'not checked'
-      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env is needed for a restore, but no current copy of it was found/
-      : new RegExp(
-          `^${result}: .*\\.env has secrets that a restore needs, but no current copy of it was found`,
-        ),
-  );
+  const seen = await check();
+  expect(seen.result).toBe(result);
+  if (result === 'unproven') expect(seen).toMatchObject(lost());
+  else {
+    expect(seen.reasons[0]?.code).toBe('no-secret-files');
+    expect(seen.reasons).toContainEqual(remarkOn('../.env', 'file-copy-missing', { hasSecrets: false }));
+  }
 });
 
 test('secrets and configs count, but not those of a service that is left out, nor what opens the store', async () => {
@@ -101,11 +108,14 @@ test('secrets and configs count, but not those of a service that is left out, no
   await sh(
     'cd notes; echo tulip | tee seal job; echo "ssl_key = /etc/ssl/key.pem" >plain; echo "SECRET_KEY = tulip-tulip" >app',
   );
-  const said = await check({
+  const { reasons } = await check({
     'leave-out': { job: 'makes backups' },
     from: { directory: '../../bk', env: '../.env' },
   });
-  expect(said.match(/\S+(?= has secrets that a restore needs)/g)).toEqual(['../seal', '../app']);
+  expect(reasons.filter(({ params }) => params['hasSecrets']).map(({ subject }) => subject)).toEqual([
+    '../seal',
+    '../app',
+  ]);
 });
 
 describe('the backup', () => {
@@ -113,11 +123,9 @@ describe('the backup', () => {
     'has it as %s',
     async (path) => {
       await write(`bk/${path}`, ENV);
-      const said = await check();
-      expect(said).toContain(`../.env is in the backup as /${path}`);
-      expect(said).toContain(
-        'seen: ../stack.yml is needed for a restore, but no current copy of it was found',
-      );
+      const { detail, reasons } = await check();
+      expect(detail).toContain(`../.env is in the backup as /${path}`);
+      expect(reasons).toContainEqual(remarkOn('../stack.yml', 'file-copy-missing', { hasSecrets: false }));
     },
   );
 
@@ -126,14 +134,17 @@ describe('the backup', () => {
       'bk/.env',
       Buffer.from('\ufeffexport APP_KEY="tulip-of-the-rows"\r\nTZ=UTC # here\r\n', 'utf16le'),
     );
-    expect(await check()).toContain('../.env is in the backup');
+    expect((await check()).detail).toContain('../.env is in the backup');
   });
 
   test('has other values tonight, which are named by their variables', async () => {
     await write('bk/2026-01-01/notes/.env', ENV);
     await write('bk/2026-01-02/notes/.env', 'TZ=UTC\nAPP_KEY=old-tulip\nGONE=1');
-    expect(await check()).toContain(
-      'seen: ../.env differs from its copy in the backup as /2026-01-02/notes/.env: APP_KEY, GONE',
+    expect((await check()).reasons).toContainEqual(
+      remarkOn('../.env', 'file-copy-differs', {
+        backupPath: '/2026-01-02/notes/.env',
+        variables: ['APP_KEY', 'GONE'],
+      }),
     );
   });
 
@@ -142,18 +153,18 @@ describe('the backup', () => {
     await write('bk/2026-01-02/notes/.env', '');
     await symlink(join(home, 'notes/.env'), join(home, 'bk/.env'));
     await symlink(join(home, 'notes'), join(home, 'bk/notes'));
-    expect(await check()).toContain(LOST);
+    expect(await check()).toMatchObject(lost());
   });
 
   test('is a folder that has the project itself', async () => {
     expect(
       await check({ from: { directory: '../..' }, restore: { pages: { files: '/bk/2*/pages' } } }),
-    ).toContain(LOST);
+    ).toMatchObject(lost());
   });
 
   test('has it in the tar that is restored', needs('GNU tar'), async () => {
     await sh('tar czf bk/all.tgz notes -C bk/2026-01-02 pages');
-    expect(await check({ restore: { pages: { files: '/all.tgz/pages' } } })).toContain(
+    expect((await check({ restore: { pages: { files: '/all.tgz/pages' } } })).detail).toContain(
       '.env is in the backup as /all.tgz/notes/.env',
     );
   });
@@ -169,48 +180,58 @@ describe('the backup', () => {
     };
     await backUp('bk');
     await backUp('notes');
-    expect(await check(fields)).toContain(`.env is in the backup as ${home}/notes/.env`);
+    expect((await check(fields)).detail).toContain(`.env is in the backup as ${home}/notes/.env`);
     await backUp('notes --exclude .env');
-    expect(await check(fields)).toContain(LOST);
+    expect(await check(fields)).toMatchObject(lost());
   });
 });
 
 test('a copy that the drill names is read and compared', async () => {
   await write('bk/keys/notes-2026-01-02.txt', ENV);
   const named = (copy: object) => check({ copies: { '../.env': copy } });
-  expect(await named({ backup: '/keys/notes-*.txt' })).toContain(
+  expect((await named({ backup: '/keys/notes-*.txt' })).detail).toContain(
     '.env is in the backup as /keys/notes-2026-01-02.txt',
   );
-  expect(await named({ backup: '/keys/gone' })).toContain(`${LOST}: no /keys/gone in`);
-  expect(await named({ command: 'echo TZ=UTC' })).toMatch(
-    /seen: (\S+) differs from its copy .*: APP_KEY\. What to do: Keep a current copy of \1 in the backup\./,
+  expect(await named({ backup: '/keys/gone' })).toMatchObject(
+    lost('file-copy-unreadable', { error: expect.stringMatching(/^no \/keys\/gone in/) }),
   );
-  expect(await named({ command: 'echo tulip; false' })).toContain(LOST);
+  expect((await named({ command: 'echo TZ=UTC' })).reasons).toContainEqual(
+    remarkOn('../.env', 'file-copy-differs', { hasSecrets: true, variables: ['APP_KEY'] }),
+  );
+  expect(await named({ command: 'echo tulip; false' })).toMatchObject(lost('file-copy-unreadable'));
 });
 
 describe('git', needs('git'), () => {
   test('has it, but not the password that was filled in since', async () => {
     await commit('.');
-    expect(await check()).toBe('pass: ../stack.yml is in git; ../.env is in git');
+    expect(await check()).toEqual({
+      result: 'pass',
+      detail: '../stack.yml is in git; ../.env is in git',
+      reasons: [],
+    });
     await write('notes/.env', ENV.replace('UTC', 'CET'));
-    expect(await check()).toContain('seen: ../.env differs from its copy in git: TZ');
+    expect((await check()).reasons).toContainEqual(
+      remarkOn('../.env', 'file-copy-differs', { isInGit: true, variables: ['TZ'] }),
+    );
     await write('notes/.env', ENV.replace('rows', 'server'));
-    expect(await check()).toContain(`${LOST}: git does not have the current value of APP_KEY`);
+    expect(await check()).toMatchObject(lost('file-copy-lacks-secrets', { variables: ['APP_KEY'] }));
   });
 
   test('has only a link to it', async () => {
     await sh('mv notes/.env live.env; ln -s ../live.env notes/.env');
     await commit('.');
-    expect(await check()).toContain(LOST);
+    expect(await check()).toMatchObject(lost());
   });
 
   test.for(['github', 'gitlab', 'jenkins'])(
     'lacks it, and the job for %s writes it from a secret',
     async (kind) => {
       await commit('stack.yml');
-      expect(await check()).toContain(LOST);
+      expect(await check()).toMatchObject(lost());
       await execa(process.execPath, [MAIN, 'ci', 'init', kind], { cwd: join(home, 'notes') });
-      expect(await check()).toContain('../.env is expected in the CI secret SWARM_DRILL_FILE_ENV');
+      expect(findingOf(await check(), 'file-copies-unverifiable').params).toEqual({
+        files: [{ name: '../.env', ciSecret: 'SWARM_DRILL_FILE_ENV' }],
+      });
     },
   );
 });

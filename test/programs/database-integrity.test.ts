@@ -7,8 +7,11 @@ import { checkPostgres } from '../../src/databases/postgres/integrity/check-inte
 import { runCheck } from '../../src/drill/run-check.ts';
 import { judgeIntegrity } from '../../src/pipeline/verify/checks/database-integrity.ts';
 import { monotonic, seconds } from '../../src/support/clock.ts';
+import { OTHER_INDEXES, TABLES_WITHOUT_FILES } from '../../src/databases/common/wording/integrity.ts';
+import type { CheckResult } from '../../src/model/check.ts';
 import { LocalDatabase } from '../support/local-database.ts';
 import { needs } from '../support/needs.ts';
+import { findingOf, reasonsOf } from '../support/findings.ts';
 
 let server: LocalDatabase;
 
@@ -30,6 +33,28 @@ async function check({
   return { ...result, said: `${result.result}: ${result.detail}` };
 }
 
+/** Returns what an unproven check has left open, and how far it came. */
+async function checkInPart(options?: Parameters<typeof check>[0]) {
+  const seen = await check(options);
+  expect(seen.result).toBe('unproven');
+  const doubts = reasonsOf(seen).filter(({ is }) => is === 'doubt');
+  return { doubts, progress: findingOf(seen, 'integrity-check-incomplete').params };
+}
+
+const gap = (code: string, table?: string): unknown =>
+  expect.objectContaining({
+    code,
+    ...(table !== undefined && {
+      params: expect.objectContaining({ tables: expect.arrayContaining([table]) }),
+    }),
+  });
+
+/** Returns the faults, by the names of their tables. */
+const damagesOf = (seen: CheckResult) =>
+  reasonsOf(seen)
+    .filter(({ is }) => is === 'fault')
+    .toSorted((a, b) => (a.params['table'] as string).localeCompare(b.params['table'] as string));
+
 async function overwrite(path: string, offset: number, bytes: Buffer): Promise<void> {
   const file = await open(path, 'r+');
   await file.write(bytes, 0, bytes.length, offset).finally(() => file.close());
@@ -42,7 +67,9 @@ describe('Postgres', needs('Postgres', 'root'), () => {
   afterAll(() => server[Symbol.asyncDispose]());
 
   test('does not pass a database without tables', async () => {
-    expect(await check()).toMatchObject({ notChecked: true, detail: 'the database has no tables' });
+    const seen = await check();
+    expect(seen).toMatchObject({ notChecked: true, reasons: [{ code: 'integrity-no-tables' }] });
+    expect(findingOf(seen, 'integrity-no-tables').params).toEqual({});
   });
 
   test('passes all kinds of good tables, and leaves no extension', async () => {
@@ -54,7 +81,7 @@ describe('Postgres', needs('Postgres', 'root'), () => {
       CREATE MATERIALIZED VIEW later AS TABLE orders WITH NO DATA; CREATE INDEX ON orders (upper(mail)) WHERE id > 5;`);
     const { said, excluded } = await check();
     expect(said).toMatch(/^pass: amcheck checked 6 of 6 tables within a budget of /);
-    expect(excluded).toEqual([{ what: 'indexes that are not B-trees', count: 1 }]);
+    expect(excluded).toEqual([{ what: OTHER_INDEXES, count: 1 }]);
     expect(sql(EXTENSION)).toBe('');
   });
 
@@ -66,16 +93,17 @@ describe('Postgres', needs('Postgres', 'root'), () => {
 
   test('says what an account without privileges left unchecked', async () => {
     sql('CREATE ROLE app LOGIN; GRANT SELECT ON orders TO app');
-    const { said } = await check({ user: 'app' });
-    expect(said).toMatch(/^unproven: amcheck checked 0 of 6 .*lacks a privilege/);
-    expect(said).toContain('orders (amcheck is not available');
+    const { doubts, progress } = await checkInPart({ user: 'app' });
+    expect(progress).toMatchObject({ checker: 'amcheck', checkedTables: 0, tables: 6 });
+    expect(doubts).toContainEqual(gap('integrity-privilege-missing'));
+    expect(doubts).toContainEqual(gap('integrity-amcheck-unavailable', 'orders'));
   });
 
   test('does not blame the backup for another sort order', async () => {
     sql(`CREATE COLLATION moving (provider = icu, locale = 'en'); CREATE TABLE words (word text COLLATE moving PRIMARY KEY);
       INSERT INTO words SELECT generate_series(1, 200); CREATE COLLATION moved (provider = icu, locale = 'en-u-kn');
       UPDATE pg_index SET indcollation = 'moved'::regcollation::oid::text::oidvector WHERE indrelid = 'words'::regclass`);
-    expect((await check()).said).toMatch(/^unproven: .*words \(a text index is out of order/);
+    expect((await checkInPart()).doubts).toContainEqual(gap('integrity-index-out-of-order', 'words'));
     sql('DROP TABLE words');
   });
 
@@ -85,7 +113,7 @@ describe('Postgres', needs('Postgres', 'root'), () => {
     sql(`${compare('SELECT $1 - $2')} CREATE OPERATOR CLASS slowly FOR TYPE int USING btree AS OPERATOR 1 <, FUNCTION 1 compare(int, int);
       CREATE TABLE slow (id int); CREATE INDEX ON slow (id slowly); INSERT INTO slow VALUES (1), (2);
       ${compare('SELECT $1 - $2 FROM pg_sleep(600)')}`);
-    expect((await check({ budget: 5 })).said).toMatch(/^unproven: .*\(the time budget ran out\)$/);
+    expect((await checkInPart({ budget: 5 })).doubts.at(-1)).toEqual(gap('integrity-out-of-time'));
     expect(sql(`SET lock_timeout = '20s'; DROP TABLE slow; ${EXTENSION}`)).toBe('');
   });
 
@@ -98,14 +126,19 @@ describe('Postgres', needs('Postgres', 'root'), () => {
       await overwrite(join(data, heap), PAGE, Buffer.alloc(PAGE, 'garbage'));
       await rm(join(data, gone));
     });
-    const unreadable = ['gone', 'letters', 'pages'].map(
-      (name) => `db: table ${name} is damaged: some rows cannot be read`,
-    );
-    expect((await check()).differences.toSorted()).toEqual(
-      [...unreadable, 'db: table orders is damaged: index by_mail is corrupt'].sort(),
-    );
+    const unreadable = ['gone', 'letters', 'pages'].map((table) => ({
+      code: 'table-rows-unreadable',
+      subject: 'db',
+      params: { table },
+    }));
+    const corrupt = {
+      code: 'table-index-corrupt',
+      subject: 'db',
+      params: { table: 'orders', index: 'by_mail' },
+    };
+    expect(damagesOf(await check())).toMatchObject(unreadable.toSpliced(2, 0, corrupt));
     await server.restart((data) => writeFile(join(data, 'standby.signal'), ''));
-    expect((await check()).differences.toSorted()).toEqual(unreadable);
+    expect(damagesOf(await check())).toMatchObject(unreadable);
   });
 });
 
@@ -133,15 +166,17 @@ describe('MariaDB', needs('MariaDB', 'root'), () => {
     await server.restart((data) => overwrite(join(data, 'shop/old.MYI'), 24, Buffer.from([0, 1])));
     const { said, excluded } = await check();
     expect(said).toMatch(/^pass: CHECK TABLE checked 6 of 6 tables/);
-    expect(excluded).toEqual([{ what: 'tables without data files', count: 1 }]);
+    expect(excluded).toEqual([{ what: TABLES_WITHOUT_FILES, count: 1 }]);
   });
 
   test('says what the budget or missing privileges left unchecked', async () => {
-    expect((await check({ budget: 0.001 })).said).toMatch(/^unproven: .* 0 of 6 .*the time budget ran out/);
+    const late = await checkInPart({ budget: 0.001 });
+    expect(late.progress).toMatchObject({ checkedTables: 0, tables: 6 });
+    expect(late.doubts).toContainEqual(gap('integrity-out-of-time'));
     sql('CREATE USER app@localhost; GRANT INSERT ON orders TO app@localhost');
-    expect((await check({ user: 'app', passwordFile: '/dev/null' })).said).toMatch(
-      /^unproven: .*that account app can see.*orders \(the account lacks a privilege\)/,
-    );
+    const { doubts, progress } = await checkInPart({ user: 'app', passwordFile: '/dev/null' });
+    expect(progress).toMatchObject({ account: 'app' });
+    expect(doubts).toContainEqual(gap('integrity-privilege-missing', 'orders'));
   });
 
   test('names each damaged table', async () => {
@@ -151,8 +186,9 @@ describe('MariaDB', needs('MariaDB', 'root'), () => {
       await truncate(join(data, 'shop/old.MYD'), 5000);
       for (const file of ['shop/gone.ibd', 'ib_buffer_pool']) await rm(join(data, file));
     });
-    const { differences, excluded } = await check();
-    const names = differences.map((text) => /^db: table (\w+) is damaged/.exec(text)?.[1]);
-    expect(names.sort(), JSON.stringify(excluded)).toEqual(['gone', 'letters', 'old', 'orders']);
+    const seen = await check();
+    expect(damagesOf(seen), JSON.stringify(seen.excluded)).toMatchObject(
+      ['gone', 'letters', 'old', 'orders'].map((table) => ({ subject: 'db', params: { table } })),
+    );
   });
 });

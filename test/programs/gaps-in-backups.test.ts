@@ -14,6 +14,8 @@ import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { daysAgo } from '../own-backup/support/shop.ts';
 import { manifestBytes } from '../support/manifest-bytes.ts';
 import { adviseOnDraft } from '../../src/commands/init/manifest-advice.ts';
+import { adviseOnEmpty, WHY } from '../../src/pipeline/locate/origins/wording.ts';
+import { asOtherDump, describeUnused } from '../../src/pipeline/locate/wording/unused.ts';
 import { needs } from '../support/needs.ts';
 
 let project: string;
@@ -77,6 +79,11 @@ describe('a server with several databases', () => {
   const wiki = { image: 'wiki:1', environment: { DATABASE_URL: 'postgres://wiki:x@db/wiki' } };
   const patterns = { shop: '/shop-*.sql', wiki: '/wiki-*.sql' };
   const dump = (name: string): Promise<void> => write(`bk/${name}-${day()}.sql`, dumpOfShop());
+  const otherDump = (pattern: string, database?: string): string =>
+    describeUnused({
+      pattern,
+      ...asOtherDump({ pattern, database, target: 'db', key: 'postgres', entries: [] }),
+    });
   beforeEach(() => Promise.all([compose({ db, wiki }), dump('shop')]));
 
   test('gets a dump for each, also for one that the backup lacks', async () => {
@@ -93,14 +100,16 @@ describe('a server with several databases', () => {
   test('is not proven by the dump of one, until the printed line is in the drill', async () => {
     await dump('wiki');
     const said = await validate({ db: { postgres: patterns.shop } });
-    expect(said).toMatch(/^unproven: no restore target covers the dump of the database wiki/);
+    expect(said.split('\n')[0]).toContain(
+      `unproven: no restore target covers ${otherDump(patterns.wiki, 'wiki')}`,
+    );
     expect(await validate({ db: parse(/`(postgres: .*?)`/.exec(said)?.[1] ?? '') as object })).toBe('');
   });
 
   test('has a folder for each with some jobs', async () => {
     for (const name of ['shop', 'wiki']) await write(`bk/daily/${name}/${name}_${day()}.sql`, dumpOfShop());
     expect(await validate({ db: { postgres: '/daily/shop/shop_*.sql' } })).toContain(
-      '(/daily/wiki/wiki_*.sql)',
+      '/daily/wiki/wiki_*.sql',
     );
   });
 
@@ -113,7 +122,9 @@ describe('a server with several databases', () => {
     const { restore, said } = await init();
     expect(said).toMatch(/^the backup also has \/crm-\*\.sql, and no restore target covers it[^\n]*$/);
     const validated = await validate(restore);
-    expect(validated).toMatch(/^ok: no restore target covers another dump \(\/crm-\*\.sql\)[^\n]*$/);
+    expect(validated.split('\n')).toEqual([
+      expect.stringContaining(`ok: no restore target covers ${otherDump('/crm-*.sql')}`),
+    ]);
     expect(await validate(restore, parse(/`(unused: .*?)`/.exec(validated)?.[1] ?? '') as object)).toBe('');
   });
 
@@ -129,9 +140,9 @@ describe('an entry', () => {
 
   test('for a SQLite database does not stand for its volume', async () => {
     await compose({ db: web });
-    expect(await validate({ db: sqlite })).toMatch(
-      /^unproven: there is no restore target for uploads .*only db\.sqlite3/,
-    );
+    const [said] = (await validate({ db: sqlite })).split('\n');
+    expect(said).toMatch(/^unproven: there is no restore target for uploads\b/);
+    expect(said).toContain(WHY.onlyDatabase('db.sqlite3'));
     expect(await validate({ db: sqlite, uploads: { empty: 'there is nothing else' } })).toBe('');
   });
 
@@ -151,7 +162,9 @@ describe('files', () => {
 
   test('that are all empty are not proven', async () => {
     await write(`bk${volume('uploads')}/.keep`, '');
-    expect(await validate({ uploads })).toMatch(/^unproven: is empty in the backup.*`uploads: \{ empty/);
+    const [said] = (await validate({ uploads })).split('\n');
+    expect(said).toMatch(/^unproven: is empty in the backup/);
+    expect(said).toContain(adviseOnEmpty(['uploads']));
   });
 
   test('with an empty folder for what people bring are not, until the printed line is in the drill', async () => {

@@ -12,6 +12,8 @@ import { countLinesOfDrill } from '../../src/commands/init/of-drill.ts';
 import { commandLine } from '../../src/support/program/shell.ts';
 import { MAIN } from '../support/program.ts';
 import type { BackupDrill } from '../../src/project/drill-file/definition.ts';
+import { asDirectoryBeside, describeUnused } from '../../src/pipeline/locate/wording/unused.ts';
+import { describeWithoutTables } from '../../src/pipeline/verify/trends/wording/comparison.ts';
 import { needs } from '../support/needs.ts';
 
 let home: string;
@@ -100,8 +102,9 @@ describe('a folder in a folder of the same name', () => {
   test('is not ok if the drill has the inner one', async () => {
     await write(gitea('store/gitea'));
     await init({}, ['/gitea/gitea']);
+    const pattern = '/gitea/git';
     expect(await validate()).toContain(
-      'unproven restore: no restore target covers a directory next to gitea (/gitea/git)',
+      `unproven restore: no restore target covers ${describeUnused({ pattern, ...asDirectoryBeside(pattern, 'gitea') })}`,
     );
   });
 
@@ -405,8 +408,8 @@ describe('counts', () => {
   test('without a table are not ok', async () => {
     await write({ 'store/gitea.sql.counts': '1 ./gitea/2026\n' });
     await init();
-    expect(await validate()).toMatch(
-      /^unproven counts of db: .* the backup job failed to write the row counts to it/m,
+    expect(await validate()).toContain(
+      `unproven counts of db: the counts file ${describeWithoutTables('/gitea.sql.counts')}`,
     );
   });
 });

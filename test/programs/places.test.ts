@@ -13,6 +13,7 @@ import { listFiles } from '../../src/pipeline/deploy/host-files.ts';
 import { findTargets, withFullPaths } from '../../src/project/drill-file/targets.ts';
 import { storesOf } from '../../src/pipeline/locate/find-stored.ts';
 import { groupBy } from '../../src/support/backports/backports.ts';
+import { MEND, WHY } from '../../src/pipeline/locate/origins/wording.ts';
 
 let home = '';
 /** The project; its name is no problem either. */
@@ -79,13 +80,19 @@ async function look(
   return {
     /** Each question, with its most likely answer. */
     open: Object.fromEntries(
-      missingEntries.map(({ text, line, mend }) => [text, line?.replace(/^.*?: (?=\{)/, '') ?? mend]),
+      missingEntries.map(({ target: { name, services, why }, line, mend }) => [
+        name,
+        { services, why, answer: line?.replace(/^.*?: (?=\{)/, '') ?? mend },
+      ]),
     ),
     files: files.map(({ path }) => path.slice(project.length + 1)).sort(),
     all: files,
     remarks,
   };
 }
+
+/** A question about a path that only the service `web` mounts. */
+const ofWeb = (answer: unknown, why?: string) => ({ services: ['web'], why, answer });
 
 test('without git, what services only read comes along, and what one may write to is a question', async () => {
   await write({ 'web.conf': 'x', 'conf/a.conf': 'x', 'etc/keys.json': 'live', 'users.db': 'live' });
@@ -97,8 +104,8 @@ test('without git, what services only read comes along, and what one may write t
   ];
   expect(await look(mounts)).toMatchObject({
     open: {
-      './etc (used by service web)': '{ files: TODO-path }',
-      './users.db (used by service web)': '{ files: TODO-path }',
+      './etc': ofWeb('{ files: TODO-path }'),
+      './users.db': ofWeb('{ files: TODO-path }'),
     },
     files: ['conf/a.conf', 'web.conf'],
   });
@@ -114,16 +121,16 @@ test('a file that git has and that is unchanged comes along; a folder is a quest
   const mounts = ['./web.conf:/web.conf', './app.db:/app.db', './conf:/conf', './uploads:/uploads'];
   expect(await look(mounts)).toMatchObject({
     open: {
-      './app.db (used by service web, but it has changed since the last commit)': '{ files: TODO-path }',
-      './conf (used by service web)': '{ project: TODO-why }',
-      './uploads (used by service web, but some of its files are not in git)': '{ files: TODO-path }',
+      './app.db': ofWeb('{ files: TODO-path }', WHY.changed),
+      './conf': ofWeb('{ project: TODO-why }'),
+      './uploads': ofWeb('{ files: TODO-path }', WHY.partlyInGit),
     },
     files: ['web.conf'],
   });
   // A fresh clone has only the placeholder: there is nothing to read.
   await rm(join(project, 'uploads/photo.jpg'));
   expect(await look(['./uploads:/uploads:ro'])).toMatchObject({
-    open: { './uploads (used by service web)': expect.anything() },
+    open: { './uploads': ofWeb(expect.anything()) },
   });
   // Git was told not to look.
   await git('update-index', '--assume-unchanged', 'web.conf');
@@ -145,10 +152,8 @@ test('with the project, the lab gets what a fresh clone has, and an ignored file
   const restore = { './conf': { project: 'settings' } };
   const { open, files, all } = await look(['./conf:/etc/app'], { restore });
   expect(open).toEqual({
-    './conf/draft (used by service web, but it is not in git, so a fresh clone lacks it)':
-      '{ files: TODO-path }',
-    './conf/secrets.json (used by service web, but it is not in git, so a fresh clone lacks it)':
-      '{ files: TODO-path }',
+    './conf/draft': ofWeb('{ files: TODO-path }', WHY.notInClone),
+    './conf/secrets.json': ofWeb('{ files: TODO-path }', WHY.notInClone),
   });
   expect(files).toEqual(['conf/app.rb', 'conf/gone', 'conf/key', 'conf/run.sh']);
   const [app, , key, run] = all.toSorted((a, b) => (a.path < b.path ? -1 : 1));
@@ -176,12 +181,10 @@ test('what services only read is a question, too, if git ignores it', async () =
   ];
   expect(await look(mounts)).toMatchObject({
     open: {
-      './htpasswd (used by service web, but it is not in git)': '{ files: TODO-path }',
-      './certs (used by service web, but it is not in git)': '{ files: TODO-path }',
-      './missing.yml (used by service web, but the path does not exist on this machine)':
-        '{ files: TODO-path }',
-      './conf/htpasswd (used by service web, but it is not in git, so a fresh clone lacks it)':
-        '{ files: TODO-path }',
+      './htpasswd': ofWeb('{ files: TODO-path }', WHY.notInGit),
+      './certs': ofWeb('{ files: TODO-path }', WHY.notInGit),
+      './missing.yml': ofWeb('{ files: TODO-path }', WHY.absent),
+      './conf/htpasswd': ofWeb('{ files: TODO-path }', WHY.notInClone),
     },
     files: ['conf/a.conf'],
   });
@@ -199,8 +202,8 @@ test('what the backup has is data, and its path is the most likely answer', asyn
   const mounts = ['./users.db:/users.db', './data:/data', './conf:/conf'];
   expect(await look(mounts, { restore, from: backup })).toMatchObject({
     open: {
-      './users.db (used by service web)': '{ files: /srv/shop/users.db }',
-      './conf (used by service web)': '{ files: /srv/shop/conf }',
+      './users.db': ofWeb('{ files: /srv/shop/users.db }'),
+      './conf': ofWeb('{ files: /srv/shop/conf }'),
     },
     files: [],
   });
@@ -215,7 +218,7 @@ test('a compose file in a subfolder mounts other folders of its repository', asy
   await write({ 'deploy/shop.yml': '' });
   await commit();
   expect(await look(['../my conf:/conf:ro', '../other:/other'], { folder: 'deploy' })).toMatchObject({
-    open: { '../other (used by service web)': '{ project: TODO-why }' },
+    open: { '../other': ofWeb('{ project: TODO-why }') },
     files: ['my conf/ä.conf'],
   });
   const restore = { '../other': { project: 'settings' } };
@@ -231,7 +234,7 @@ test('a link that leads out of the project brings nothing from there', async () 
   await symlink('conf', join(project, 'current'));
   await commit();
   expect(await look(['./media:/media:ro', './current:/etc/web:ro'])).toMatchObject({
-    open: { './media (used by service web)': expect.anything() },
+    open: { './media': ofWeb(expect.anything()) },
     files: ['current/a.conf'],
   });
 });
@@ -241,7 +244,7 @@ test('says where git can’t tell what a fresh clone has', async () => {
   await commit();
   const mounts = ['./web.conf:/web.conf:ro', './app.conf:/app.conf'];
   const unsure = (reason: RegExp) => ({
-    open: { './app.conf (used by service web)': '{ files: TODO-path }' },
+    open: { './app.conf': ofWeb('{ files: TODO-path }') },
     files: ['web.conf'],
     remarks: [expect.stringMatching(reason) as string],
   });
@@ -272,12 +275,15 @@ test('a submodule that is empty, and files that are locked, say how to get them'
   await git('submodule', '--quiet', 'deinit', '--force', 'conf/theme');
   const { open, files } = await look(['./conf:/conf:ro']);
   expect(open).toEqual({
-    './conf/theme (used by service web, but the Git submodule is not checked out)':
-      'Run `git submodule update --init --recursive` before the drill.',
-    './conf/key.pem (used by service web, but the file is encrypted with git-crypt)':
+    './conf/theme': ofWeb(MEND.submodule, WHY.submodule),
+    './conf/key.pem': ofWeb(
       'Run `git-crypt unlock` before the drill.',
-    './conf/map.bin (used by service web, but the file is only a Git LFS pointer)':
+      'the file is encrypted with git-crypt',
+    ),
+    './conf/map.bin': ofWeb(
       'Run `git lfs pull` before the drill, or check out with LFS.',
+      'the file is only a Git LFS pointer',
+    ),
   });
   expect(files).not.toContain('conf/theme/theme.css');
 });

@@ -49,7 +49,7 @@ describe('validate', needs('restic'), () => {
     expect(gone.exitCode).toBe(1);
     expect(gone.stdout).toMatch(/missing +restore\.db: /);
     expect(gone.stdout).toMatch(/\n {2}result: the drill would fail\. .*$/);
-    expect(gone.stdout.match(/what to do: Add `sessions: /g)).toHaveLength(1);
+    expect(gone.stdout.match(/what to do: .*`sessions: /g)).toHaveLength(1);
     await project.damage('drills/shop.drill.yml', 'leave-out:', 'leave-off:');
     expect(await project.run('validate', 'shop')).toMatchObject({
       exitCode: 64,

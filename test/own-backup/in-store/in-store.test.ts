@@ -11,6 +11,7 @@ import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../support/shop.ts';
 import { runWithoutNodes } from '../support/without-nodes.ts';
 import { needs } from '../../support/needs.ts';
+import { describeTarget } from '../../../src/pipeline/locate/origins/wording.ts';
 
 let shop: Shop;
 
@@ -48,7 +49,7 @@ describe('the store shows that', needs('restic'), () => {
     );
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: 'there is no restore target for ./conf (used by service web)',
+      reason: `there is no restore target for ${describeTarget({ name: './conf', services: ['web'], isBindMount: true })}`,
     });
     expect(failure?.detail).toContain('\n  ./conf: { files: TODO-path }\n');
     // What the store lacks is the result, whatever else is open.

@@ -10,7 +10,7 @@ import { findNewestRecord } from '../../../src/pipeline/verify/application/rows/
 import { compareRows } from '../../../src/pipeline/verify/application/rows/rows-find-files.ts';
 import { folderCollector } from '../../../src/pipeline/verify/application/survey.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
-import { openNights } from '../../support/past.ts';
+import { openNightsWithReasons } from '../nights.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rows-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -52,7 +52,7 @@ async function sourceWith(tables: Tables) {
 
 async function drill(
   { tables, files, copiedAt = BACKUP }: Backup,
-  nights?: Awaited<ReturnType<typeof openNights>>,
+  nights?: Awaited<ReturnType<typeof openNightsWithReasons>>,
 ) {
   const source = await sourceWith(tables);
   const names = new FileNames();
@@ -68,7 +68,7 @@ async function drill(
     if (!isFolder) names.add(name, { changedAt, copiedAt });
   }
   const survey = { names, folders: [collector.surveyed()] };
-  return (nights ?? (await openNights())).night((past) =>
+  return (nights ?? (await openNightsWithReasons())).night((past) =>
     compareRows([source], survey, { backupAt: BACKUP, allowed: 26 * HOUR }, past),
   );
 }
@@ -79,6 +79,17 @@ const scans = (all: readonly number[]): Tables => ({
 const filesOf = (all: readonly number[], name = (id: number) => `scans/${id}.pdf`) =>
   Object.fromEntries(all.map((id) => [name(id), timeOf(id)]));
 const without = (...ids: number[]): number[] => rows(40).filter((id) => !ids.includes(id));
+
+const passes = (detail: unknown) => ({ result: 'pass', detail, reasons: [] });
+const findsAll = (files: number) => passes(expect.stringMatching(`^${files} of ${files} `));
+const finds = (result: string, code: string, params: object = {}) => ({
+  result,
+  reasons: [{ code, params }],
+});
+const lacksNewest = (missingFiles: number, referencedFiles: number, more: object = {}) =>
+  finds('fail', 'newest-referenced-files-missing', { missingFiles, referencedFiles, ...more });
+const hasGaps = (result: string, missingFiles: number, referencedFiles: number, more: object = {}) =>
+  finds(result, 'referenced-files-missing', { column: 'scan.path', missingFiles, referencedFiles, ...more });
 
 const letters = (id: number, length: number): string =>
   sha256(`${id}`)
@@ -125,14 +136,14 @@ describe.each<[string, (id: number) => string, (id: number) => string]>([
   };
 
   test('finds its files', async () => {
-    expect(await drill({ tables, files: filesOf(rows(40), file) })).toBe(
-      'pass: 40 of 40 files that rows refer to exist: upload.place',
+    expect(await drill({ tables, files: filesOf(rows(40), file) })).toEqual(
+      passes('40 of 40 files that rows refer to exist: upload.place'),
     );
   });
 
   test('fails with files that are three weeks older than the rows', async () => {
-    expect(await drill({ tables, files: filesOf(rows(19), file) })).toBe(
-      'fail: the newest 21 of 40 files referenced by column upload.place are missing: the backup has the referenced files only up to 2026-11-28, although rows were added until 2026-12-19',
+    expect(await drill({ tables, files: filesOf(rows(19), file) })).toMatchObject(
+      lacksNewest(21, 40, { column: 'upload.place', filesUntil: '2026-11-28', rowsUntil: '2026-12-19' }),
     );
   });
 });
@@ -146,13 +157,13 @@ test('finds the paths in a column of all kinds of settings, without a time', asy
   ]);
   const tables = { postmeta: meta.map((meta_value, meta_id) => ({ meta_id, meta_value })) };
   const name = (id: number) => `uploads/2026/11/${id}.jpg`;
-  expect(await drill({ tables, files: filesOf(rows(40), name) })).toMatch(/^pass: 40 of 40/);
-  expect(await drill({ tables, files: filesOf(rows(19), name) })).toMatch(/^fail: the newest 21 of 40/);
+  expect(await drill({ tables, files: filesOf(rows(40), name) })).toEqual(findsAll(40));
+  expect(await drill({ tables, files: filesOf(rows(19), name) })).toMatchObject(lacksNewest(21, 40));
 });
 
 test('fails if the old files were copied without their times', async () => {
   const files = Object.fromEntries(rows(19).map((id) => [`scans/${id}.pdf`, BACKUP]));
-  expect(await drill({ tables: scans(rows(40)), files })).toMatch(/^fail: the newest 21 of 40/);
+  expect(await drill({ tables: scans(rows(40)), files })).toMatchObject(lacksNewest(21, 40));
 });
 
 describe('rows that were written after the files were copied', () => {
@@ -167,48 +178,49 @@ describe('rows that were written after the files were copied', () => {
   });
 
   test("don't count, also after a quiet week", async () => {
-    expect(await drill({ ...backup(40), copiedAt: BACKUP - HOUR })).toMatch(/^pass: 40 of 40/);
-    expect(await drill({ ...backup(30), copiedAt: BACKUP - HOUR })).toMatch(/^pass: 30 of 30/);
+    expect(await drill({ ...backup(40), copiedAt: BACKUP - HOUR })).toEqual(findsAll(40));
+    expect(await drill({ ...backup(30), copiedAt: BACKUP - HOUR })).toEqual(findsAll(30));
   });
 
   test("don't count if the job stored the files only hours after it had collected them", async () => {
-    expect(await drill(backup(40))).toMatch(/^pass: 40 of 40/);
+    expect(await drill(backup(40))).toEqual(findsAll(40));
   });
 
   test('count if the copy is older than the RPO allows', async () => {
-    expect(await drill({ ...backup(30), copiedAt: timeOf(30) })).toMatch(/^fail: the newest 3 of 33/);
+    expect(await drill({ ...backup(30), copiedAt: timeOf(30) })).toMatchObject(lacksNewest(3, 33));
   });
 });
 
 test('counts old gaps, and fails each night from when there are more, until somebody accepts them', async () => {
-  const nights = await openNights();
+  const nights = await openNightsWithReasons();
   const night = (...gaps: number[]) =>
     drill({ tables: scans(rows(40)), files: filesOf(without(...gaps)) }, nights);
-  expect(await night(3, 9)).toBe(
-    'pass: 2 of 40 files referenced by column scan.path are missing from the restored data: production may lack them, too',
-  );
-  const more =
-    'fail: 7 of 40 files referenced by column scan.path are missing, and 2 of 40 were missing in an earlier backup';
-  expect(await night(3, 9, ...rows(15, 11))).toBe(more);
-  expect(await night(3, 9, ...rows(15, 11))).toBe(more);
+  const first = await night(3, 9);
+  expect(first).toMatchObject(hasGaps('pass', 2, 40));
+  expect(first.reasons[0]?.params).not.toHaveProperty('earlier');
+  const more = hasGaps('fail', 7, 40, { earlier: { missingFiles: 2, referencedFiles: 40 } });
+  expect(await night(3, 9, ...rows(15, 11))).toMatchObject(more);
+  expect(await night(3, 9, ...rows(15, 11))).toMatchObject(more);
   await nights.accept('a disk broke');
-  expect(await night(3, 9, ...rows(15, 11))).toMatch(/^pass: .*\(accepted: a disk broke\)$/);
-  expect(await night(3, 9, ...rows(20, 11))).toMatch(/^fail: 12 of 40/);
+  expect(await night(3, 9, ...rows(15, 11))).toMatchObject(
+    hasGaps('pass', 7, 40, { acceptedBecause: 'a disk broke' }),
+  );
+  expect(await night(3, 9, ...rows(20, 11))).toMatchObject(hasGaps('fail', 12, 40));
   expect(readFileSync(nights.file, 'utf8')).not.toContain('scans');
 });
 
 test('knows a column from the night before when none of its files came back', async () => {
-  const nights = await openNights();
+  const nights = await openNightsWithReasons();
   await drill({ tables: scans(rows(40)), files: filesOf(rows(40)) }, nights);
-  expect(await drill({ tables: scans(rows(40)), files: { 'app.log': BACKUP } }, nights)).toMatch(
-    /^fail: all 40 files/,
+  expect(await drill({ tables: scans(rows(40)), files: { 'app.log': BACKUP } }, nights)).toMatchObject(
+    lacksNewest(40, 40),
   );
 });
 
 test('misses the newest files of a table that is ordered by name', async () => {
   const byName = rows(40).toSorted((a, b) => sha256(`${a}`).localeCompare(sha256(`${b}`)));
-  expect(await drill({ tables: scans(byName), files: filesOf(rows(12)) })).toMatch(
-    /^fail: the newest 28 of 40 files referenced by column scan.path are missing/,
+  expect(await drill({ tables: scans(byName), files: filesOf(rows(12)) })).toMatchObject(
+    lacksNewest(28, 40, { column: 'scan.path' }),
   );
 });
 
@@ -218,10 +230,10 @@ test('takes no row for a loss that is marked as deleted, or only mentions the fi
     path: `scans/${id}.pdf`,
     deleted_at: id > 30 ? iso(BACKUP) : null,
   }));
-  expect(await drill({ tables: { scan: marked }, files: filesOf(rows(30)) })).toMatch(/^pass: 30 of 30/);
+  expect(await drill({ tables: { scan: marked }, files: filesOf(rows(30)) })).toEqual(findsAll(30));
   const log = rows(40).map((id) => ({ id, title: `${id}.pdf`, timestamp: iso(timeOf(id)) }));
-  expect(await drill({ tables: { ...scans(rows(30)), log }, files: filesOf(rows(30)) })).toBe(
-    'pass: 30 of 30 files that rows refer to exist: scan.path',
+  expect(await drill({ tables: { ...scans(rows(30)), log }, files: filesOf(rows(30)) })).toEqual(
+    passes('30 of 30 files that rows refer to exist: scan.path'),
   );
 });
 
@@ -232,8 +244,8 @@ test('takes neither commits nor names that a few files have by chance for files'
     ...filesOf(rows(20), (id) => `a.git/objects/${commit(id).replace(/../, '$&/')}`),
     ...filesOf([1, 9, 18, 27, 36], (id) => `icons/${id}.png`),
   };
-  expect(await drill({ tables, files })).toBe(
-    'open: the database does not seem to refer to files: no column contains the names of 5 or more restored files (2 text columns searched)',
+  expect(await drill({ tables, files })).toMatchObject(
+    finds('open', 'no-file-references', { minimumFiles: 5, searchedColumns: 2 }),
   );
 });
 
@@ -246,14 +258,14 @@ test('ignores counters, branches and a few words that match files by chance', as
     ...filesOf(rows(25), (id) => `a.git/refs/heads/fix-${id}`),
     ...filesOf(rows(8), (id) => `icons/${letters(id, 6)}.svg`),
   };
-  expect(await drill({ tables, files })).toMatch(
-    /^open: the database does not seem to refer to files: no column contains/,
-  );
+  expect(await drill({ tables, files })).toMatchObject(finds('open', 'no-file-references'));
 });
 
 test('fails for a column in which only some rows have a file only if chance is no explanation', async () => {
   const half = rows(36).filter((id) => id % 3 !== 0);
-  expect(await drill({ tables: scans(rows(39)), files: filesOf(half) })).toMatch(/^pass: 15 of 39/);
+  expect(await drill({ tables: scans(rows(39)), files: filesOf(half) })).toMatchObject(
+    hasGaps('pass', 15, 39),
+  );
 });
 
 describe('rows of which no file came back', () => {
@@ -266,8 +278,12 @@ describe('rows of which no file came back', () => {
         tables: { attachment },
         files: { ...others, 'app/': undefined, 'app/x': BACKUP, 'app/attachments/': undefined },
       }),
-    ).toBe(
-      'unproven: attachment.uuid names files that were not restored, and a folder for them in data/app is empty',
+    ).toMatchObject(
+      finds('unproven', 'referenced-directory-empty', {
+        column: 'attachment.uuid',
+        directory: 'data/app',
+        isBelow: true,
+      }),
     );
   });
 
@@ -275,7 +291,9 @@ describe('rows of which no file came back', () => {
     const tables = { post: rows(10).map((id) => ({ cover: `${id}.jpg` })) };
     expect(
       await drill({ tables, files: { 'conf/': undefined, 'conf/a': BACKUP, 'bilder/': undefined } }),
-    ).toMatch(/^unproven: post.cover .* data\/bilder is empty$/);
+    ).toMatchObject(
+      finds('unproven', 'referenced-directory-empty', { column: 'post.cover', directory: 'data/bilder' }),
+    );
   });
 
   test('are nothing if they are sessions, migrations or links to other sites', async () => {
@@ -286,7 +304,7 @@ describe('rows of which no file came back', () => {
     }));
     expect(
       await drill({ tables: { session, migration }, files: { ...others, 'sessions/': undefined } }),
-    ).toMatch(/^open: the database does not seem to refer to files: no column contains/);
+    ).toMatchObject(finds('open', 'no-file-references'));
   });
 });
 

@@ -3,6 +3,7 @@ import { mkdir, truncate } from 'node:fs/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { accountForBackups } from '../../../src/pipeline/locate/accounting/account-for-backups.ts';
+import { asNewerBackup } from '../../../src/pipeline/locate/wording/unused.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { needs } from '../../support/needs.ts';
 import { app, machineWith, postgres, STACKS, VOLUMES } from './machine.ts';
@@ -69,11 +70,9 @@ describe('a newer sibling', needs('root'), () => {
   test.for([`shop-${day(0)}.sql.gz`, `shop_live-${day(0)}.sql`])(
     '%s makes the drill inconclusive',
     async (newer) => {
-      expect(await (await withDumps(newer)).validate('shop')).toEqual([
-        expect.stringMatching(
-          /^unproven restore: no restore target covers a newer backup than \/dumps\/shop-.*inconclusive/,
-        ),
-      ]);
+      const said = await (await withDumps(newer)).validate('shop');
+      expect(said).toEqual([expect.stringMatching(/^unproven restore: .*inconclusive/)]);
+      expect(said[0]).toContain(asNewerBackup(`/dumps/shop-${day(1)}.sql`, 'db').what);
     },
   );
 
@@ -106,7 +105,8 @@ describe('a newer sibling', needs('root'), () => {
     await machine.write({ 'shop.yml': app(['/srv/data:/data']), 'drills/shop.drill.yml': drill }, '');
     expect(await machine.validate('shop')).toEqual([]);
     await pack(`night-${day(0)}T00-00-00-142Z`);
-    expect(await machine.validate('shop')).toEqual([expect.stringContaining('a newer backup than /night-')]);
+    const { what } = asNewerBackup(`/night-${day(1)}T00-00-00-017Z.tar`, undefined);
+    expect(await machine.validate('shop')).toEqual([expect.stringContaining(what)]);
     expect(await machine.items()).toEqual(['unclaimed archive /night-*.tar']);
   });
 });

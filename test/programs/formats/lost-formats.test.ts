@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { judgeFiles } from '../../../src/pipeline/verify/application/judge-files.ts';
 import { readBaseline } from '../../../src/pipeline/verify/application/lost-formats.ts';
-import { openNights } from '../../support/past.ts';
+import { openNightsWithReasons } from '../nights.ts';
 import { createFolder } from './folder.ts';
 
 const picture = (): Buffer =>
@@ -16,7 +16,7 @@ const named = (pattern: string, length = 40): string[] =>
   Array.from({ length }, (_, n) => pattern.replace('#', `${n}`));
 
 async function openUploads(context: TestContext, { isPart = false } = {}) {
-  const [folder, nights] = [await createFolder(context), await openNights()];
+  const [folder, nights] = [await createFolder(context), await openNightsWithReasons()];
   return {
     nights,
     add: (names: string[], content: (name: string) => Buffer | string) =>
@@ -30,26 +30,31 @@ async function openUploads(context: TestContext, { isPart = false } = {}) {
   };
 }
 
+const lost = (lostFiles: number) => ({ code: 'file-format-lost', params: { lostFiles, sampledFiles: 40 } });
+const REPLACED = { code: 'files-replaced-by-random-bytes', params: { replacedFiles: 40, earlierFiles: 40 } };
+
 test.for([
-  ['in place', 'photo#.gif', 1],
-  ['with a further extension', 'photo#.gif.id-7.locked', 10],
-  ['with another extension', 'photo#.locked', 10],
-  ['under new names', 'x#', 40],
+  ['in place', 'photo#.gif', 1, lost(1)],
+  ['with a further extension', 'photo#.gif.id-7.locked', 10, lost(10)],
+  ['with another extension', 'photo#.locked', 10, lost(10)],
+  ['under new names', 'x#', 40, REPLACED],
 ] as const)(
   'fails for pictures that were encrypted %s, until that is accepted',
-  async ([, pattern, files], context) => {
+  async ([, pattern, files, finding], context) => {
     const { add, remove, night, nights } = await openUploads(context);
     await add(named('photo#.gif'), picture);
-    expect(await night()).toBe('pass: read all 40 files');
+    expect(await night()).toEqual({ result: 'pass', detail: 'read all 40 files', reasons: [] });
     await remove(named('photo#.gif', files));
     await add(named(pattern, files), random);
-    const finding = new RegExp(`^fail: (about )?${files} of 40 .*an earlier drill recognised`);
-    expect(await night()).toMatch(finding);
+    expect(await night()).toMatchObject({ result: 'fail', reasons: [finding] });
     await add(named('new#.gif'), picture);
-    expect(await night()).toMatch(finding);
+    expect(await night()).toMatchObject({ result: 'fail', reasons: [finding] });
     await nights.accept('on purpose');
-    expect(await night()).toMatch(/^pass: .*accepted: on purpose/);
-    expect(await night()).toMatch(`; ${files} of unknown format could not be checked`);
+    expect(await night()).toMatchObject({
+      result: 'pass',
+      reasons: [{ params: { acceptedBecause: 'on purpose' } }],
+    });
+    expect((await night()).detail).toMatch(`; ${files} of unknown format could not be checked`);
     expect(await readFile(nights.file, 'utf8')).not.toContain('photo');
   },
 );
@@ -59,9 +64,12 @@ test('finds encrypted text among more files than the sample has, and passes afte
   await add(named('#.txt', 1500), String);
   await night();
   await add(named('#.txt', 100), random);
-  expect(await night()).toMatch(/^fail: \d+ of 250 sampled files/);
+  expect(await night()).toMatchObject({
+    result: 'fail',
+    reasons: [{ code: 'file-format-lost', params: { sampledFiles: 250 } }],
+  });
   await add(named('#.txt', 100), String);
-  expect(await night()).toMatch(/^pass/);
+  expect(await night()).toMatchObject({ result: 'pass' });
 });
 
 test('passes if files are deleted or converted, or unknown ones are added', async (context) => {
@@ -72,20 +80,23 @@ test('passes if files are deleted or converted, or unknown ones are added', asyn
   await remove(named('#.gif'));
   await add(named('#.webm', 10), (name) => Buffer.concat([Buffer.from('1a45dfa3', 'hex'), random(name)]));
   await add(named('blob#', 100), random);
-  expect(await night()).toMatch(/^pass: read all/);
+  expect(await night()).toMatchObject({ result: 'pass', detail: expect.stringMatching(/^read all/) });
   await add(['old0.gif'], () => '<h1>Not found</h1>');
-  expect(await night()).toMatch(/^pass: 1 of 40 sampled files/);
+  expect(await night()).toMatchObject({ result: 'pass', reasons: [lost(1)] });
 });
 
 test('remembers files and findings across the parts of a backup', async (context) => {
   const { add, night } = await openUploads(context, { isPart: true });
   await add(named('a/#.gif'), picture);
   await add(named('b/#'), random);
-  expect(await night('b')).toMatch(/^pass/);
-  expect(await night('a')).toBe('open: no known format among the 40 files read');
+  expect(await night('b')).toMatchObject({ result: 'pass' });
+  expect(await night('a')).toMatchObject({
+    result: 'open',
+    reasons: [{ code: 'no-known-file-format', params: { readFiles: 40 } }],
+  });
   await add(named('a/#.gif'), random);
-  expect(await night('b')).toMatch(/^fail/);
-  expect(await night('a')).toMatch(/^fail/);
+  expect(await night('b')).toMatchObject({ result: 'fail' });
+  expect(await night('a')).toMatchObject({ result: 'fail' });
 });
 
 test.for(['#.gif', '#.gif.locked'])(
@@ -98,8 +109,15 @@ test.for(['#.gif', '#.gif.locked'])(
     await add(named(pattern), random);
     await add(['README.txt'], String);
     for (const said of [await night(), await night()])
-      expect(said).toMatch(
-        /^open: 40 of 40 pictures in "uploads" have no recognisable format.* What to do: If the application encrypts/,
-      );
+      expect(said).toMatchObject({
+        result: 'open',
+        reasons: [
+          {
+            code: 'file-format-unrecognised',
+            subject: 'uploads',
+            params: { kind: 'picture', unrecognisedFiles: 40, files: 40, isSample: false },
+          },
+        ],
+      });
   },
 );

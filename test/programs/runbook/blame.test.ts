@@ -14,88 +14,115 @@ const follow = (...[script, fields]: [string, Parameters<typeof followHere>[2]?]
 
 const DIE = 'die() {\n  echo "[$(date +%T)] ERROR: $*" >&2\n  exit 1\n}\n';
 
+const saying = (pattern: RegExp): unknown => expect.stringMatching(pattern);
+
+/** Returns the findings about a script. `inside` is undefined unless another script has failed. */
+const troubleOf = async (script: string) =>
+  (await follow(script)).trouble.map((one) => ({ ...one, params: { inside: undefined, ...one.params } }));
+
+const failed = (params: object) => ({
+  code: 'runbook-command-failed',
+  subject: saying(/^\S+$/),
+  params,
+  isOfLab: false,
+});
+
 test.for([
   [
     'a missing tar',
     'tar xzf /tmp/none.tar.gz\ntrue',
-    /^\S+, line 1: .*: tar: \/tmp\/none\.tar\.gz: Cannot open/,
+    { line: 1, error: saying(/^tar: \/tmp\/none\.tar\.gz: Cannot open/) },
   ],
-  ['a missing input', 'cat </tmp/none.sql\ntrue', /^\S+, line 1: .*: \/tmp\/none\.sql: No such file/],
+  [
+    'a missing input',
+    'cat </tmp/none.sql\ntrue',
+    { line: 1, error: saying(/^\/tmp\/none\.sql: No such file/) },
+  ],
   [
     'a missing dump',
     'set -eo pipefail\ngunzip -c /tmp/none.sql.gz |\n  cat',
-    /^\S+, line 2: .*: gzip: \/tmp\/none\.sql\.gz: No such/,
+    { line: 2, error: saying(/^gzip: \/tmp\/none\.sql\.gz: No such/) },
   ],
   [
     'die',
     `${DIE}[ -f /srv/none ] || die "no archive in /srv"`,
-    /^\S+, line 5: .*ERROR: no archive in \/srv$/,
+    { line: 5, continued: false, error: saying(/ERROR: no archive in \/srv$/) },
   ],
   [
     'a command before die',
     `${DIE}if ! cat /tmp/none.sql; then\n  die "restore failed"\nfi`,
-    /^\S+, line 5: .*: cat: \/tmp\/none\.sql: No such/,
+    { line: 5, error: saying(/^cat: \/tmp\/none\.sql: No such/) },
   ],
   [
     'an exit code that is read',
     'cat /tmp/none.sql\ncode=$?\nif [ $code -ne 0 ]; then\n  exit $code\nfi',
-    /^\S+, line 1: .*No such file/,
+    { line: 1, error: saying(/No such file/) },
   ],
   [
     'a function that returns 1',
     'load() {\n  cat /tmp/none.sql || return 1\n}\nload\ntrue',
-    /^\S+, line 2: .*No such file/,
+    { line: 2, error: saying(/No such file/) },
   ],
   [
     'traps of its own',
     'set -Eeu\nfinish() { rm /tmp/none; }\ntrap finish EXIT\ntrap \'echo "in $LINENO"\' ERR\nload() {\n  cat /tmp/none.sql\n}\nload',
-    /^\S+, line 6: `cat \/tmp\/none\.sql` exited with code 1: cat: /,
+    { line: 6, command: 'cat /tmp/none.sql', exitCode: 1, error: saying(/^cat: /) },
   ],
   [
     'a log',
     'exec > >(tee log) 2>&1\ncat /tmp/none.sql\necho done',
-    /^\S+, line 2: .*: cat: \/tmp\/none\.sql: No such/,
+    { line: 2, error: saying(/^cat: \/tmp\/none\.sql: No such/) },
   ],
-  ['a command with `$(…)`', 'cat "$(pwd)/none.sql"\ntrue', /^\S+, line 1: .*: cat: .*No such file/],
+  [
+    'a command with `$(…)`',
+    'cat "$(pwd)/none.sql"\ntrue',
+    { line: 1, error: saying(/^cat: .*No such file/) },
+  ],
   [
     'a command with a function in `$(…)`',
     'set -e\nname() {\n  echo /tmp/none.sql\n}\ncat $(name)\ntrue',
-    /^\S+, line 5: [^,]*: cat: .*No such file/,
+    { line: 5, inside: undefined, error: saying(/^cat: .*No such file/) },
   ],
   [
     'the last line of a pipe',
     'echo a \\\n| cat \\\n| cat /tmp/none.sql\ntrue',
-    /^\S+, line 3: .*No such file/,
+    { line: 3, error: saying(/No such file/) },
   ],
   [
     'the end of a pipe that ends it',
     'set -e\necho a |\n  cat /tmp/none.sql\ntrue',
-    /^\S+, line 3: [^,]*No such file/,
+    { line: 3, inside: undefined, error: saying(/No such file/) },
   ],
   [
     'a pipe in sh',
     '#!/bin/sh\nbash -c "sleep 0.3; cat /tmp/none.sql" | cat\ntrue',
-    /^\S+, line 2: .*No such file/,
+    { line: 2, error: saying(/No such file/) },
   ],
-  ['much output after it, in sh', '#!/bin/sh\ncat /tmp/none.sql\nseq 9000', /^\S+, line 2: .*No such file/],
-  ['a question that ends it early', 'set -e\ngrep x /dev/null\necho done', /^\S+, line 2: /],
+  [
+    'much output after it, in sh',
+    '#!/bin/sh\ncat /tmp/none.sql\nseq 9000',
+    { line: 2, error: saying(/No such file/) },
+  ],
+  ['a question that ends it early', 'set -e\ngrep x /dev/null\necho done', { line: 2 }],
   [
     'the options of its first line',
     '#!/bin/bash -e\ncat /tmp/none.sql\necho done',
-    /^\S+, line 2: [^,]*No such file/,
+    { line: 2, inside: undefined, error: saying(/No such file/) },
   ],
-  ['what sh does not have', '#!/bin/sh\nls\nall=(a b)', /^\S+, line 3: .*Syntax error/],
-  ['sh', '#!/bin/sh\nset -e\nls\ntar xzf /tmp/none.tar.gz\necho done', /^\S+, line 4: .*Cannot open/],
+  ['what sh does not have', '#!/bin/sh\nls\nall=(a b)', { line: 3, error: saying(/Syntax error/) }],
+  [
+    'sh',
+    '#!/bin/sh\nset -e\nls\ntar xzf /tmp/none.tar.gz\necho done',
+    { line: 4, error: saying(/Cannot open/) },
+  ],
   [
     'Python',
     '#!/usr/bin/env python3\nimport subprocess\nsubprocess.run(["ls"])\nsubprocess.run(["cat", "/tmp/none.sql"], check=True)',
-    /^\S+, line 4: .*: cat: \/tmp\/none\.sql: No such/,
+    { line: 4, error: saying(/^cat: \/tmp\/none\.sql: No such/) },
   ],
-] as const)('%s', async ([, script, reason], context) => {
+] as const)('%s', async ([, script, params], context) => {
   if (/\btar /.test(script)) skipWithout(context, 'GNU tar');
-  const { trouble } = await follow(script);
-  expect(trouble.map(({ text }) => text)).toEqual([expect.stringMatching(reason)]);
-  expect(trouble[0]?.isOfLab).toBe(false);
+  expect(await troubleOf(script)).toMatchObject([failed(params)]);
 });
 
 test('of two lines of a Makefile that differ only in quotes, the right one is blamed', async () => {
@@ -117,12 +144,11 @@ test('a program that a container lacks is the mistake of a script in Python, too
 test('a script that a page starts is blamed once, with its line and its words', async () => {
   await writeFile(join(home, 'load.sh'), 'set -e\ntrue\ncat /tmp/none.sql\n');
   await writeFile(join(home, 'ask.sh'), 'echo "usage: ask.sh <file>"\nexit 2\n');
-  const textsOf = async (script: string) => (await follow(script)).trouble.map(({ text }) => text);
-  expect(await textsOf('true\nbash load.sh')).toEqual([
-    expect.stringMatching(/^\S+, line 2: .*\(load\.sh, line 3\): cat: /),
+  expect(await troubleOf('true\nbash load.sh')).toMatchObject([
+    failed({ line: 2, inside: 'load.sh, line 3', error: saying(/^cat: /) }),
   ]);
-  expect(await textsOf('bash ask.sh\ntrue')).toEqual([
-    expect.stringMatching(/^\S+, line 1: .* exited with code 2: usage.*\. The runbook continued/),
+  expect(await troubleOf('bash ask.sh\ntrue')).toMatchObject([
+    failed({ line: 1, exitCode: 2, inside: undefined, error: saying(/^usage/), continued: true }),
   ]);
 });
 
@@ -138,7 +164,7 @@ test.for([
 test('a program that is missing on the manager is the lab’s', async () => {
   const { trouble } = await follow('pgloader shop\ntrue');
   expect(trouble).toMatchObject([
-    { isOfLab: true, advice: [expect.stringContaining('`runbook.packages`') as string] },
+    { isOfLab: true, code: 'runbook-needs-program', params: { program: 'pgloader' } },
   ]);
 });
 

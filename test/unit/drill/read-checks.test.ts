@@ -29,7 +29,6 @@ test.for<[string, unknown, string]>([
   ['a big integer', { compared: 3n, differences: [] }, 'got 3n'],
   ['nothing', { differences: [] }, 'as `compared`, got undefined'],
   ['a promise', { compared: Promise.resolve(3), differences: [] }, 'got a promise (is an `await` missing?)'],
-  ['0', { compared: 0, differences: [] }, 'there was nothing to compare'],
   [
     'NaN, with a difference made of it',
     { compared: orders, differences: [`${orders} orders have no name`] },
@@ -61,6 +60,15 @@ test.for<[string, unknown, string]>([
   const result = await runCheck(returning(observation));
   expect(result).toMatchObject({ result: 'unproven', compared: 0, mismatched: 0 });
   expect(result.detail).toContain(reason);
+});
+
+test('is unproven after it compared 0', async () => {
+  expect(await runCheck(returning({ compared: 0, differences: [] }))).toMatchObject({
+    result: 'unproven',
+    compared: 0,
+    mismatched: 0,
+    reasons: [{ code: 'nothing-to-compare' }],
+  });
 });
 
 test('still fails for differences that are no sentences', async () => {

@@ -39,12 +39,21 @@ test('fails when the restore is at fault for what it can’t read, and is unprov
       },
     });
   const damaged = finding('psql: invalid page in block 0 of relation orders', { code: 'postgres-failed' });
-  expect(await throwing(damaged)).toMatchObject({ result: 'fail', mismatched: 1, detail: damaged.message });
+  expect(await throwing(damaged)).toMatchObject({
+    result: 'fail',
+    mismatched: 1,
+    reasons: [{ code: 'check-could-not-read', params: { error: damaged.message } }],
+  });
   const full = finding('psql: could not write to file: No space left on device', { code: 'postgres-failed' });
   expect(await throwing(full)).toMatchObject({ result: 'unproven' });
   expect(await throwing(new Error('no answer'))).toMatchObject({
     result: 'unproven',
-    detail: expect.stringMatching(/^the check itself failed: test.unit.*:\d+: no answer$/) as string,
+    reasons: [
+      {
+        code: 'check-crashed',
+        params: { error: expect.stringMatching(/^test.unit.*:\d+: no answer$/) as string },
+      },
+    ],
   });
 });
 

@@ -10,6 +10,7 @@ import { seconds } from '../../../src/support/clock.ts';
 import { DrillError } from '../../../src/support/errors.ts';
 import { reportFact } from '../../../src/support/trace.ts';
 import { InMemoryApplication, outagePlan, runInMemory, swarm } from '../../support/in-memory-drill.ts';
+import { findingOf } from '../../support/findings.ts';
 
 const OUTAGE_MS = 300;
 
@@ -84,7 +85,9 @@ test.concurrent(
     });
     expect(report.actual.lostBeforeBackup).toBe(10);
     expect(report.verdict).toBe('not-recovered');
-    expect(report.reason).toContain('10 differences, for example: early-');
+    const { params, text } = findingOf(report, 'acknowledged-write-missing');
+    expect(params['id']).toMatch(/^early-/);
+    expect(report.reason).toContain(`10 differences, for example: ${text}`);
   },
 );
 

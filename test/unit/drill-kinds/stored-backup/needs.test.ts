@@ -9,6 +9,7 @@ import { BackupDrill, type BackupDrillInput } from '../../../../src/project/dril
 import { checkNeeds } from '../../../../src/drill-kinds/stored-backup/needs.ts';
 import { findTargets } from '../../../../src/project/drill-file/targets.ts';
 import { storesOf } from '../../../../src/pipeline/locate/find-stored.ts';
+import { describeTarget } from '../../../../src/pipeline/locate/origins/wording.ts';
 import { withFiles } from '../../project/compose/files.ts';
 import { needs } from '../../../support/needs.ts';
 
@@ -70,8 +71,9 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
     (await check(fields, '/', stack)).flatMap(({ subject, state, detail }) =>
       state === 'ok' ? [] : `${subject}: ${detail}`,
     );
+  const uploads = describeTarget({ name: 'uploads', services: ['web'], isBindMount: false });
   expect(await open({})).toEqual([
-    'restore: there is no restore target for uploads (used by service web), so the drill would be inconclusive',
+    `restore: there is no restore target for ${uploads}, so the drill would be inconclusive`,
     'expect: no expectations and no usable manifest, so the drill would be inconclusive',
   ]);
   expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([

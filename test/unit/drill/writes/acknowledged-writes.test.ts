@@ -17,7 +17,7 @@ test('finds an acknowledged write that is lost although nothing may be', async (
     name: 'acknowledged writes present',
     result: 'fail',
     compared: 3,
-    differences: ['in the outage: was acknowledged and is missing'],
+    reasons: [{ code: 'acknowledged-write-missing', is: 'fault', params: { id: 'in the outage' } }],
   });
 });
 

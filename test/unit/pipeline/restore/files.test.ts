@@ -21,20 +21,27 @@ const compare = async (entries: readonly StoredEntry[], ...arrived: readonly str
   );
   return {
     compared,
-    differences: judgeMismatches('uploads', differences).map(({ text }) => text.replace(/^uploads: /, '')),
+    differences: judgeMismatches('uploads', differences).map(({ code, subject, params }) => ({
+      code,
+      subject,
+      params,
+    })),
   };
 };
+
+const finding = (code: string, params: object) => ({ code, subject: 'uploads', params });
 
 test('names each entry that is missing or arrived otherwise', async () => {
   const entries = ['a', 'b', 'c', 'd', 'e'].map((path) => file(path));
   const arrived = ['f 5 33 33 640 a', 'f 4 33 33 640 b', 'f 5 0 33 640 c', 'f 5 33 33 644 d'];
+  const listed = { bytes: 5, uid: 33, gid: 33, mode: '640' };
   expect(await compare(entries, ...arrived, 'f 5 33 33 640 of the image')).toEqual({
     compared: 5,
     differences: [
-      'the file "b" has 4 bytes after the restore, but the backup lists 5 bytes',
-      'c: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 5 bytes (owner 0:33, mode 640)',
-      'd: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 5 bytes (owner 33:33, mode 644)',
-      'e: is missing',
+      finding('restored-file-size-differs', { path: 'b', listedBytes: 5, restoredBytes: 4 }),
+      finding('restored-file-attributes-differ', { path: 'c', listed, restored: { ...listed, uid: 0 } }),
+      finding('restored-file-attributes-differ', { path: 'd', listed, restored: { ...listed, mode: '644' } }),
+      finding('restored-file-missing', { path: 'e' }),
     ],
   });
 });
@@ -43,7 +50,9 @@ test('counts entries whose names are no text: they look the same', async () => {
   const entries = ['\u{fffd}.jpg', '?.jpg', 'ü.jpg'].map((path) => file(path));
   const three = Array.from({ length: 3 }, () => 'f 5 33 33 640 \u{fffd}.jpg');
   expect(await compare(entries, ...three)).toEqual({ compared: 3, differences: [] });
-  expect((await compare(entries, ...three.slice(1))).differences).toEqual(['\u{fffd}.jpg: is missing']);
+  expect((await compare(entries, ...three.slice(1))).differences).toEqual([
+    finding('restored-file-missing', { path: '\u{fffd}.jpg' }),
+  ]);
 });
 
 test('counts what arrived where the store has no list', async () => {

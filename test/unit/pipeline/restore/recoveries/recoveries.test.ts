@@ -34,7 +34,13 @@ test('accepts only the expected reason of an attempt', async () => {
   const attempt = await attemptInVain('restore raft/', fails);
   expect(await attemptFailed(attempt, /decrypted/).observe()).toMatchObject({ compared: 1, differences: [] });
   expect(await attemptFailed(attempt, /certificate/).observe()).toMatchObject({
-    differences: ['expected it to fail with /certificate/, got: the log can not be decrypted'],
+    reasons: [
+      {
+        code: 'attempt-failed-differently',
+        is: 'fault',
+        params: { expected: '/certificate/', error: 'the log can not be decrypted' },
+      },
+    ],
   });
 });
 

@@ -35,32 +35,37 @@ const ended = (
   ...changes,
   traced: { lines: [], failures: changes.failures ?? [], last: changes.last ?? 4 },
 });
-const textsOf = (one: Ended) => findTrouble(runbook, one).map(({ text }) => text);
+const failed = (params: object) => ({ code: 'runbook-command-failed', subject: 'restore.sh', params });
 
 test('a line that fails while the script goes on is named', () => {
   const one = ended({ failures: [{ line: 3, exitCode: 1 }] });
-  expect(textsOf(one)).toEqual([
-    'restore.sh, line 3: `docker exec db pg_restore` exited with code 1. The runbook continued after this error',
-  ]);
+  const params = { line: 3, command: 'docker exec db pg_restore', exitCode: 1, continued: true };
+  const trouble = findTrouble(runbook, one);
+  expect(trouble).toMatchObject([failed(params)]);
+  expect(trouble[0]?.params).toEqual(params);
   expect(isComplete(runbook, one)).toBe(true);
 });
 
 test('quotes the middle of a pipe as a part of a command, without its comment', () => {
   const lines = ['gzip -dc db.gz \\', '  | docker exec -i db psql  # the rows'];
   const [trouble] = findTrouble({ ...runbook, lines }, ended({ failures: [{ line: 2, exitCode: 1 }] }));
-  expect(trouble?.text).toMatch(/^restore\.sh, line 2: `… \| docker exec -i db psql` exited/);
+  expect(trouble).toMatchObject(failed({ line: 2, command: '… | docker exec -i db psql' }));
 });
 
 test('names no file or line of a script that swarm-drill generated', () => {
   const [trouble] = findTrouble(runbook, ended({ failures: [{ line: 3, exitCode: 1 }] }), { hasFile: false });
-  expect(trouble?.text).toMatch(/^`docker exec db pg_restore` exited/);
+  expect(trouble).toMatchObject({
+    code: 'runbook-command-failed',
+    params: { command: 'docker exec db pg_restore' },
+  });
+  expect(trouble?.subject).toBeUndefined();
 });
 
 test('a line that may fail is no trouble, also if it is the last one', () => {
   const failures = [{ line: 2, exitCode: 1 }];
-  expect(textsOf(ended({ failures }))).toEqual([]);
+  expect(findTrouble(runbook, ended({ failures }))).toEqual([]);
   const last = ended({ failures, last: 2, exitCode: 1 });
-  expect(textsOf(last)).toEqual([]);
+  expect(findTrouble(runbook, last)).toEqual([]);
   expect(isComplete(runbook, last)).toBe(true);
 });
 
@@ -72,14 +77,16 @@ test('a runbook that stops at its last line, hangs or asks is not complete, and 
     ended({ exitCode: null, stopped: 'asks', last: 2 }),
   ];
   expect(all.map((one) => isComplete(runbook, one))).toEqual([false, false, false, false]);
-  const errors = all.map((one) => stoppedError(findTrouble(runbook, one)));
+  const troubles = all.map((one) => findTrouble(runbook, one));
+  const errors = troubles.map((trouble) => stoppedError(trouble));
   expect(errors.map(({ blame }) => blame)).toEqual(['finding', 'finding', 'finding', 'finding']);
-  expect(errors.map(({ message }) => message)).toEqual([
-    'restore.sh, line 3: `docker exec db pg_restore` exited with code 1',
-    'restore.sh, line 4: `docker service scale web=3` exited with code 3',
-    expect.stringMatching(/^\S+, line 4: `docker service scale web=3` did not end: /),
-    expect.stringMatching(/^\S+, line 2: .* waits for input: add the answer to the list `runbook\.answers`/),
+  expect(troubles).toMatchObject([
+    [failed({ line: 3, command: 'docker exec db pg_restore', exitCode: 1, continued: false })],
+    [failed({ line: 4, command: 'docker service scale web=3', exitCode: 3, continued: false })],
+    [{ code: 'runbook-hangs', params: { line: 4, command: 'docker service scale web=3' } }],
+    [{ code: 'runbook-waits-for-input', params: { line: 2 } }],
   ]);
+  expect(errors.map(({ message }) => message)).toEqual(troubles.map(([only]) => only?.text));
 });
 
 test('what failed first comes first, also if the runbook then waits for a service that can’t start', () => {
@@ -91,9 +98,18 @@ test('what failed first comes first, also if the runbook then waits for a servic
   ];
   const one = ended({ exitCode: null, stopped: 'hangs', failures: [{ line: 2, exitCode: 1, said }] });
   const remark = 'ldap runs 0 of 1 tasks';
-  expect(stoppedError(findTrouble({ ...runbook, lines }, one), remark).message).toMatch(
-    /^\S+, line 2: `docker run ldap slapadd .*` exited with code 1: slapadd: could not parse entry .*\. The runbook continued after this error; restore\.sh, line 4: .* did not end: .*; ldap runs 0 of 1 tasks$/,
-  );
+  const trouble = findTrouble({ ...runbook, lines }, one);
+  expect(trouble).toMatchObject([
+    failed({
+      line: 2,
+      command: expect.stringMatching(/^docker run ldap slapadd /),
+      exitCode: 1,
+      error: expect.stringMatching(/^slapadd: could not parse entry /),
+      continued: true,
+    }),
+    { code: 'runbook-hangs', subject: 'restore.sh', params: { line: 4 } },
+  ]);
+  expect(stoppedError(trouble, remark).message).toBe([...trouble.map(({ text }) => text), remark].join('; '));
 });
 
 test('a runbook that needs what the lab lacks is not to blame', () => {
@@ -138,5 +154,5 @@ test.for([
 test('a line that removes what a new machine never had gets the line to add', () => {
   const failures = [{ line: 1, exitCode: 1, said: 'Error response from daemon: get db: no such volume' }];
   const [trouble] = findTrouble({ ...runbook, lines: ['docker volume rm db'] }, ended({ failures }));
-  expect(trouble?.text).toContain('may-fail: [ docker volume rm ]');
+  expect(trouble).toMatchObject(failed({ removes: 'docker volume rm' }));
 });

@@ -10,6 +10,7 @@ export const samples: Samples<typeof found> = {
     { ...failed('docker volume rm db', 1), error: 'get db: no such volume', removes: 'docker volume rm' },
     { ...failed('./load.sh', 2), inside: 'load.sh, line 4' },
     { ...failed('…', 1), innerCommand: 'docker start db', continued: false },
+    { line: 3, command: 'docker start db', exitCode: 1, continued: false },
   ],
   'runbook-waits-for-input': [at('./confirm.sh')],
   'runbook-hangs': [{ ...at('until pg_isready; do'), stoppedAfterSeconds: 600 }],

@@ -129,11 +129,9 @@ test('a swarm with all that its file lists passes', async () => {
 
 test('a secret that was created again under its name, and another swarm, are differences', async () => {
   expect(await observe(swarmWith('s2'))).toMatchObject({
-    differences: [
-      'the secret crm_pw is missing from the restored swarm, although it existed when the backup was made',
-    ],
+    reasons: [{ code: 'swarm-object-missing', is: 'fault', subject: 'crm_pw', params: { kind: 'secret' } }],
   });
   expect(await observe(swarmWith('s1', 'c2'))).toMatchObject({
-    differences: ['expected the swarm c1, got c2'],
+    reasons: [{ code: 'swarm-id-changed', is: 'fault', params: { expected: 'c1', id: 'c2' } }],
   });
 });
