@@ -1680,6 +1680,12 @@ runbook-command-failed:
       continued: false
       innerCommand: docker start db
     text: "restore.sh, line 12: `…` exited with code 1 (`docker start db`)"
+  - params:
+      line: 3
+      command: docker start db
+      exitCode: 1
+      continued: false
+    text: "`docker start db` exited with code 1"
 runbook-command-killed:
   - subject: restore.sh
     params:

@@ -8,6 +8,7 @@ import { readAccepted, writeAccepted } from '../../src/pipeline/verify/trends/ac
 import { contentsFile, readContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
 import { type Judged, type Past, readPast } from '../../src/pipeline/verify/application/findings.ts';
+import { reasonsOf } from './findings.ts';
 
 export async function openNights(subject = '/subject') {
   const reports = await mkdtemp(join(tmpdir(), 'nights-'));
@@ -16,20 +17,26 @@ export async function openNights(subject = '/subject') {
   const file = contentsFile(reports, 'shop');
   return {
     file,
-    /** Returns `pass`, `fail`, `unproven` or `open`, then what the check has found or seen. */
-    night: async (judge: (past: Past) => Judged | Promise<Judged>): Promise<string> => {
+    /** Returns `pass`, `fail`, `unproven` or `open`, with the findings, or else with why nothing was checked. */
+    night: async (judge: (past: Past) => Judged | Promise<Judged>) => {
       // Nights are told apart by their times.
       await sleep(2);
       const past = await readPast(subject, { drillFile, reports });
       const observe = async () => past.conclude(await judge(past));
-      const { result, required, detail, findings } = await runCheck({
+      const check = await runCheck({
         name: '',
         required: true,
         doesNotProve: '',
         covers: [],
         observe,
       });
-      return `${required ? result : 'open'}: ${findings?.map(({ text }) => text).join('; ') ?? detail}`;
+      const all = reasonsOf(check);
+      const findings = all.filter(({ is }) => is !== 'not-checked');
+      return {
+        result: check.required ? check.result : 'open',
+        detail: check.detail,
+        reasons: findings.length > 0 ? findings : all,
+      };
     },
     /** Accepts all that the last night has found. */
     accept: async (because: string): Promise<void> => {

@@ -91,8 +91,11 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
     await server.sql("USE shop; INSERT INTO customers (email) VALUES ('tulip 🌷')");
     expect((await load(await dump('--default-character-set=utf8mb4'))).warnings).toEqual([]);
     const narrow = await dump('--default-character-set=utf8mb3');
-    expect((await load(narrow)).warnings).toEqual([
-      expect.stringMatching(/^emoji in shop\.customers have probably become question marks: .* utf8mb3/),
+    expect((await load(narrow)).codedWarnings).toMatchObject([
+      {
+        code: 'dump-lost-emoji',
+        params: { table: 'shop.customers', moreTables: 0, characterSet: 'utf8mb3' },
+      },
     ]);
     expect((await load(narrow.replace('tulip ?', 'tulip'))).warnings).toEqual([]);
   });

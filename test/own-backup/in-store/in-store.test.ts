@@ -49,7 +49,7 @@ describe('the store shows that', needs('restic'), () => {
     );
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: `there is no restore target for ${describeTarget({ name: './conf', services: ['web'], isBindMount: true })}`,
+      reason: `there is no restore target for ${describeTarget({ name: './conf', services: ['web'] })}`,
     });
     expect(failure?.detail).toContain('\n  ./conf: { files: TODO-path }\n');
     // What the store lacks is the result, whatever else is open.

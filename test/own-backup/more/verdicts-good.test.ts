@@ -123,7 +123,7 @@ describe('a good backup with a manifest', needs('root'), () => {
     expect(files.result).toBe('pass');
     expect(findingOf(files, 'files-may-be-chunks').params).toMatchObject({ files: 3 });
     expect(codesOf(files)).toContain('sqlite-full-text-index-stale');
-    expect(outcomeOf(first, 'dump-without-warning', 'web')).toMatch(/^unproven: a full-text index/);
+    expect(findingOf(first, 'dump-full-text-index-stale')).toMatchObject({ subject: 'web', is: 'doubt' });
   });
 
   test('has no new database if the drill names that of the application', () => {

@@ -10,7 +10,7 @@ import { findNewestRecord } from '../../../src/pipeline/verify/application/rows/
 import { compareRows } from '../../../src/pipeline/verify/application/rows/rows-find-files.ts';
 import { folderCollector } from '../../../src/pipeline/verify/application/survey.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
-import { openNightsWithReasons } from '../nights.ts';
+import { openNights } from '../../support/past.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rows-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -52,7 +52,7 @@ async function sourceWith(tables: Tables) {
 
 async function drill(
   { tables, files, copiedAt = BACKUP }: Backup,
-  nights?: Awaited<ReturnType<typeof openNightsWithReasons>>,
+  nights?: Awaited<ReturnType<typeof openNights>>,
 ) {
   const source = await sourceWith(tables);
   const names = new FileNames();
@@ -68,7 +68,7 @@ async function drill(
     if (!isFolder) names.add(name, { changedAt, copiedAt });
   }
   const survey = { names, folders: [collector.surveyed()] };
-  return (nights ?? (await openNightsWithReasons())).night((past) =>
+  return (nights ?? (await openNights())).night((past) =>
     compareRows([source], survey, { backupAt: BACKUP, allowed: 26 * HOUR }, past),
   );
 }
@@ -192,7 +192,7 @@ describe('rows that were written after the files were copied', () => {
 });
 
 test('counts old gaps, and fails each night from when there are more, until somebody accepts them', async () => {
-  const nights = await openNightsWithReasons();
+  const nights = await openNights();
   const night = (...gaps: number[]) =>
     drill({ tables: scans(rows(40)), files: filesOf(without(...gaps)) }, nights);
   const first = await night(3, 9);
@@ -210,7 +210,7 @@ test('counts old gaps, and fails each night from when there are more, until some
 });
 
 test('knows a column from the night before when none of its files came back', async () => {
-  const nights = await openNightsWithReasons();
+  const nights = await openNights();
   await drill({ tables: scans(rows(40)), files: filesOf(rows(40)) }, nights);
   expect(await drill({ tables: scans(rows(40)), files: { 'app.log': BACKUP } }, nights)).toMatchObject(
     lacksNewest(40, 40),

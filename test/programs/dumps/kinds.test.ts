@@ -52,9 +52,10 @@ describe('mariadb', needs('MariaDB', 'root'), () => {
   test('keeps the passwords of the image, and says that the plain client stops at its accounts', async () => {
     const accounts =
       "CREATE USER root@localhost;\nALTER USER root@localhost IDENTIFIED BY 'of-production';\nCREATE USER clerk;\n";
-    const { warnings } = await load(`${TABLE}${accounts}`);
-    expect(warnings).toEqual([
-      expect.stringMatching(/^mariadb stops .* unless you pass --force: .* CREATE USER failed/),
+    const { warnings, codedWarnings } = await load(`${TABLE}${accounts}`);
+    expect(warnings).toHaveLength(1);
+    expect(codedWarnings).toMatchObject([
+      { code: 'dump-needs-force-option', params: { error: expect.stringContaining('CREATE USER failed') } },
     ]);
     expect(
       String(server.byHand(['mariadb', '-N'], "SELECT count(*) FROM mysql.user WHERE user = 'clerk'").stdout),
@@ -144,14 +145,14 @@ describe('postgres', needs('Postgres', 'root'), () => {
 DETAIL:  The database was created using collation version 2.36, but the operating system provides version 2.41.
 HINT:  Rebuild all objects in this database, and run ALTER DATABASE shop REFRESH COLLATION VERSION.
 ${DUMP}${SETTINGS}${TABLE}${ROWS}${END}`.replaceAll('\n', '\r\n'),
-      /^the dump contains log messages/,
+      /^dump-has-log-messages$/,
     ],
     [
       'a warning of pg_dump before it',
       `pg_dump: warning: there are circular foreign-key constraints on this table:
 pg_dump: detail: books
 ${DUMP}${SETTINGS}${TABLE}${ROWS}${END}`,
-      /^the dump contains log messages/,
+      /^dump-has-log-messages$/,
     ],
     [
       'statistics of a newer version after its rows',
@@ -163,11 +164,12 @@ ${END}`,
       /pg_restore_relation_stats/,
     ],
   ] as const)('loads all rows of a dump with %s', async ([, sql, warning]) => {
-    expect(await load(sql)).toMatchObject({
-      tables: 1,
-      rows: 2,
-      warnings: [expect.stringMatching(warning)],
-    });
+    const loaded = await load(sql);
+    expect(loaded).toMatchObject({ tables: 1, rows: 2 });
+    const shown = loaded.warnings.map(
+      (one) => loaded.codedWarnings?.find(({ text }) => text === one)?.code ?? one,
+    );
+    expect(shown).toEqual([expect.stringMatching(warning)]);
   });
 
   test('creates a database that the service has not', async () => {

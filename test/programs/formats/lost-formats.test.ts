@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { judgeFiles } from '../../../src/pipeline/verify/application/judge-files.ts';
 import { readBaseline } from '../../../src/pipeline/verify/application/lost-formats.ts';
-import { openNightsWithReasons } from '../nights.ts';
+import { openNights } from '../../support/past.ts';
 import { createFolder } from './folder.ts';
 
 const picture = (): Buffer =>
@@ -16,7 +16,7 @@ const named = (pattern: string, length = 40): string[] =>
   Array.from({ length }, (_, n) => pattern.replace('#', `${n}`));
 
 async function openUploads(context: TestContext, { isPart = false } = {}) {
-  const [folder, nights] = [await createFolder(context), await openNightsWithReasons()];
+  const [folder, nights] = [await createFolder(context), await openNights()];
   return {
     nights,
     add: (names: string[], content: (name: string) => Buffer | string) =>

@@ -53,7 +53,12 @@ async function find(from: StoreSource, path: string, options: Parameters<typeof 
     { history, ...options },
   );
   const ages = usable.map(({ manifest }) => (NOW - Date.parse(manifest.endedAt)) / 3_600_000);
-  return { item, ages, problems: problems.map(({ text }) => text).join('\n'), advice };
+  return {
+    item,
+    ages,
+    problems: problems.map(({ code, params }) => `${code} ${JSON.stringify(params)}`).join('\n'),
+    advice,
+  };
 }
 
 interface Kind {
@@ -126,10 +131,10 @@ for (const { name, tool, from, path, init, backUp } of KINDS)
       await backUp(49);
       await rm(live(MANIFEST));
       await backUp(25);
-      expect((await drill()).problems).toContain('no manifest of web-1');
+      expect((await drill()).problems).toContain('node-manifest-missing {"nodes":["web-1"]}');
       await record(MANIFEST, 25);
       await backUp(1);
-      expect((await drill()).problems).toMatch(/^the manifest .* is 24 h older than the backup\. Run/);
+      expect((await drill()).problems).toMatch(/^manifest-too-old .*"secondsBeforeBackup":86[34]\d\d\b/);
       expect(await drill({ at: ago(48).toISOString() })).toMatchObject({ ages: [50], problems: '' });
     },
   );
@@ -150,7 +155,7 @@ test(
     expect((await find(RESTIC, live('uploads'))).advice?.note).toBe('Add /srv/dumps to the backup.');
     expect((await find(RESTIC, live('uploads'), { setting: live('other/*.gz') })).ages).toEqual([2]);
     expect((await find(RESTIC, live('uploads'), { setting: '/typo' })).problems).toContain(
-      'no manifest at /typo',
+      'manifest-not-found {"pattern":"/typo"}',
     );
   },
 );
@@ -187,7 +192,7 @@ describe('beside dated dumps', () => {
     await drill();
     await put(MANIFEST, 2, (await manifestBytes(ago(2))).subarray(0, 80));
     expect((await drill()).problems).toMatch(
-      /^the manifest .* is truncated or damaged.*log of the backup job.*$/,
+      /^manifest-unreadable .* is truncated or damaged.*log of the backup job.*$/,
     );
   });
 
@@ -196,7 +201,7 @@ describe('beside dated dumps', () => {
     await drill();
     await rm(live(MANIFEST));
     for (const night of [await drill(), await drill()])
-      expect(night.problems).toContain('no manifest of web-1');
+      expect(night.problems).toContain('node-manifest-missing {"nodes":["web-1"]}');
     expect(await drill({ setting: false })).toMatchObject({ problems: '', advice: undefined });
     expect((await drill()).problems).toBe('');
   });
@@ -206,7 +211,7 @@ describe('beside dated dumps', () => {
     await record('dumps/manifest-web-2.json.gz', 3, { node: 'web-2' });
     expect((await drill()).ages).toEqual([2, 3]);
     await rm(live('dumps/manifest-web-2.json.gz'));
-    expect((await drill()).problems).toContain('no manifest of web-2,');
+    expect((await drill()).problems).toContain('node-manifest-missing {"nodes":["web-2"]}');
     await record('dumps/manifest-web-2.json.gz', 27, { node: 'web-2' });
     await record('dumps/manifest-web-1.json.gz', 2, { swarmNodes: ['web-1'] });
     expect(await drill()).toMatchObject({ ages: [2], problems: '' });
@@ -233,7 +238,7 @@ test('finds the manifest beside the archive of a volume, and proposes that direc
   for (const hours of [25, 1]) await tar(hours);
   expect((await drill()).advice?.note).toContain('the directory in production that contains archive all-');
   await record(`../store/manifest-${stamp(26)}.json.gz`, 26);
-  expect((await drill()).problems).toContain('older than the backup');
+  expect((await drill()).problems).toContain('manifest-too-old');
   await record(`../store/manifest-${stamp(2)}.json.gz`, 2);
   expect(await drill()).toMatchObject({ ages: [2], problems: '' });
   expect(await drill({ at: ago(24).toISOString() })).toMatchObject({ ages: [26], problems: '' });

@@ -71,7 +71,7 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
     (await check(fields, '/', stack)).flatMap(({ subject, state, detail }) =>
       state === 'ok' ? [] : `${subject}: ${detail}`,
     );
-  const uploads = describeTarget({ name: 'uploads', services: ['web'], isBindMount: false });
+  const uploads = describeTarget({ name: 'uploads', services: ['web'] });
   expect(await open({})).toEqual([
     `restore: there is no restore target for ${uploads}, so the drill would be inconclusive`,
     'expect: no expectations and no usable manifest, so the drill would be inconclusive',

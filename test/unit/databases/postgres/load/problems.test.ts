@@ -7,7 +7,7 @@ function read(error: string, statement: string) {
   problems.take(`psql:<stdin>:7: ERROR:  ${error}`);
   problems.take('LOCATION:  somewhere, file.c:1');
   problems.take(`psql:<stdin>:7: STATEMENT:  ${statement}`);
-  return { failures: problems.list({ isHarmless: false }), warnings: problems.list({ isHarmless: true }) };
+  return { failures: problems.list({ isHarmless: false }), warnings: problems.listWarnings() };
 }
 
 test.for([
@@ -40,10 +40,13 @@ test('names the rule that rows break, and a view that another server has to fill
     'duplicate key value violates unique constraint "k"',
   ]);
   const refresh = 'REFRESH MATERIALIZED VIEW public.near_tools;';
-  expect(read('08001: could not connect to server "hq"', refresh)).toEqual({
+  expect(read('08001: could not connect to server "hq"', refresh)).toMatchObject({
     failures: [],
     warnings: [
-      'the materialized view public.near_tools could not be refreshed: could not connect to server "hq"',
+      {
+        code: 'materialized-view-not-refreshed',
+        params: { view: 'public.near_tools', error: 'could not connect to server "hq"' },
+      },
     ],
   });
   expect(read('42883: function slug(text) does not exist', refresh).failures).toEqual([

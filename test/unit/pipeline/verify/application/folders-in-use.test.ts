@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { judgeFolders } from '../../../../../src/pipeline/verify/application/folders-in-use.ts';
 import { folderCollector } from '../../../../../src/pipeline/verify/application/survey.ts';
-import { openNightsWithReasons } from './nights.ts';
+import { openNights } from '../../../../support/past.ts';
 
 const DAY = 86_400_000;
 const COPIED = Date.UTC(2026, 11, 20, 3);
@@ -23,10 +23,10 @@ function surveyed(
   return [collector.surveyed()];
 }
 const judge = async (...folder: Parameters<typeof surveyed>) =>
-  (await openNightsWithReasons()).night((past) => judgeFolders(surveyed(...folder), past));
+  (await openNights()).night((past) => judgeFolders(surveyed(...folder), past));
 
 test('doubts a folder that got files every day and none for weeks, until somebody says why', async () => {
-  const { night, accept } = await openNightsWithReasons();
+  const { night, accept } = await openNights();
   const old = surveyed(daily('media', 120, 60));
   expect(await night((past) => judgeFolders(old, past))).toMatchObject({
     result: 'unproven',

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { FileKind } from '../../../../../src/pipeline/verify/application/formats/read-formats.ts';
 import { judgeFiles } from '../../../../../src/pipeline/verify/application/judge-files.ts';
-import { openNightsWithReasons } from './nights.ts';
+import { openNights } from '../../../../support/past.ts';
 
 const UNSAMPLED = {
   unrecognised: 0,
@@ -13,7 +13,7 @@ const UNSAMPLED = {
 };
 
 async function library(kind: FileKind = 'pictures') {
-  const nights = await openNightsWithReasons();
+  const nights = await openNights();
   const night = (broken: number, read: number, { all = read, zeros = 0 } = {}) => {
     const kinds = { [kind]: { all, read, broken, zeros, folders: broken > 0 ? { 2026: broken } : {} } };
     return nights.night((past) =>

@@ -1,7 +1,7 @@
 // Databases that appear after the restore.
 import { expect, test } from 'vitest';
 import { judgeDatabases } from '../../../../../src/pipeline/verify/application/new-databases.ts';
-import { openNightsWithReasons } from './nights.ts';
+import { openNights } from '../../../../support/past.ts';
 
 type Databases = Readonly<Record<string, readonly string[]>>;
 const toMap = (databases: Databases) =>
@@ -9,7 +9,7 @@ const toMap = (databases: Databases) =>
 const RESTORED = { desk: ['migrations', 'tickets'] };
 
 async function openDesk() {
-  const { night, accept } = await openNightsWithReasons();
+  const { night, accept } = await openNights();
   const after = (changed: Databases) =>
     night((past) =>
       judgeDatabases(

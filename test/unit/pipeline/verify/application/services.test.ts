@@ -10,7 +10,7 @@ import type { Looked } from '../../../../../src/pipeline/verify/application/serv
 import { canStartOf, troubleOf } from '../../../../../src/pipeline/verify/application/services/seen.ts';
 import { found } from '../../../../../src/pipeline/verify/application/services/wording.ts';
 import type { ServiceFacts } from '../../../../../src/project/compose/facts.ts';
-import { openNightsWithReasons } from './nights.ts';
+import { openNights } from '../../../../support/past.ts';
 
 interface Tonight {
   /** Why the service does not run, or its front page fails. */
@@ -42,7 +42,7 @@ function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boole
 }
 
 async function open(isPage: boolean) {
-  const nights = await openNightsWithReasons();
+  const nights = await openNights();
   const emptied = { times: 0 };
   const night = (tonight: Tonight, { empty = {}, lacks }: { empty?: Tonight; lacks?: string } = {}) =>
     nights.night((past) =>
