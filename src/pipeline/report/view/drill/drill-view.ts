@@ -122,7 +122,7 @@ export const buildChecks = ({ checks }: { readonly checks: readonly CheckResult[
       // Whatever fails counts: only what can't be made may be left open.
       required: check.required || check.result === 'fail',
       differs: check.mismatched > 0,
-      codes: [...new Set(check.reasons?.map(({ code }) => code))],
+      codes: [...new Set(check.reasons?.map(({ code }) => code))].join(', '),
       excluded: check.excluded.map(({ what, count }) => `${what} (${formatInteger(count)})`).join('; '),
     }));
 
