@@ -115,7 +115,9 @@ describe('mariadb-dump', needs('MariaDB', 'root'), () => {
     empty();
     const loaded = await loadMariadbDump(server.service, Readable.from([dump])).catch(reasonOf);
     const stopsAt =
-      typeof loaded === 'string' ? loaded : loaded.codedWarnings?.find(({ code }) => code === 'dump-needs-force-option')?.text;
+      typeof loaded === 'string'
+        ? loaded
+        : loaded.codedWarnings?.find(({ code }) => code === 'dump-needs-force-option')?.text;
     expect({ options, rows: rows(), stopsAt }).toEqual({
       ...expected,
       stopsAt: expected.stopsAt && expect.stringContaining(expected.stopsAt.replace(/;.*/, '')),
