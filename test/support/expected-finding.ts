@@ -39,17 +39,22 @@ export function expectFinding(findings: readonly Reason[], expected: ExpectedFin
   expect(hasFinding(findings, expected), `${note}\n${message}`).toBe(true);
 }
 
-/** Expects the verdict, and that its reason shows such a finding. Returns that finding. */
+/** Expects the verdict, and that the first fault or doubt in its reason is such a finding. Returns that finding. */
 export function expectVerdict(report: Report, verdict: Report['verdict'], expected: ExpectedFinding): Reason {
-  expect(report.verdict, report.reason).toBe(verdict);
-  const shown = findingsInReason(report);
-  expectFinding(shown, expected, report.reason);
-  return shown.find((one) => hasFinding([one], expected)) as Reason;
+  const weight = verdict === 'not-recovered' ? 'fault' : 'doubt';
+  const finding = findingsInReason(report).find(({ is }) => is === weight);
+  expect({ verdict: report.verdict, finding }, report.reason).toMatchObject({ verdict, finding: expected });
+  return finding as Reason;
 }
 
-/** The reason leaves out the output of a test suite, which follows the first line. */
-export const findingsInReason = (report: Report): Reason[] =>
-  reasonsOf(report).filter(({ text }) => report.reason.includes(text.replace(/\n.*/s, '')));
+/** Returns them in the order in which the reason shows them. */
+export function findingsInReason(report: Report): Reason[] {
+  // The reason leaves out the output of a test suite, which follows the first line.
+  const positionOf = ({ text }: Reason): number => report.reason.indexOf(text.replace(/\n.*/s, ''));
+  return reasonsOf(report)
+    .filter((one) => positionOf(one) >= 0)
+    .sort((a, b) => positionOf(a) - positionOf(b));
+}
 
 export const faultsOf = (source: Parameters<typeof reasonsOf>[0]): Reason[] =>
   reasonsOf(source).filter(({ is }) => is === 'fault');

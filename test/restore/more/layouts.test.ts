@@ -117,7 +117,7 @@ describe('a restore', needs('root'), () => {
     });
     await ok(`docker compose --profile debug up --detach; echo today >${VOLUMES}/shop_notes/_data/a`);
     const { exitCode, said } = await restore('shop --set-aside');
-    expect(said).toMatch(/Restored, and not proven: .*\bnotes\b/);
+    expect(said).toMatch(/Restored, and not proven: .*notes was not restored/);
     expect(exitCode).toBe(2);
     expect(await ok('docker exec shop-web-1 cat /notes/a')).toBe('today');
     await ok(commandsAfter(said, 'belong to no active service, and were stopped'));
