@@ -7,8 +7,8 @@ import { causesOf, DrillError } from '../support/errors.ts';
 type Published = Pick<CheckResult, 'reasons' | 'message'>;
 
 /** Returns the findings whose text the result shows, and the parts of its detail. */
-export function publishReasons(seen: Observation, result: CheckResult, subject?: string): Published {
-  const { detail, differences, findings, excluded, comparison } = result;
+export function publishReasons(seen: Observation, result: CheckResult): Published {
+  const { subject, detail, differences, findings, excluded, comparison } = result;
   const shown: string[] = [];
   mapStrings([detail, differences, findings, excluded, comparison], (text) => (shown.push(text), text));
   const isShown = (text: string): boolean => shown.some((one) => one.includes(text));

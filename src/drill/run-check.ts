@@ -67,7 +67,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
       observation.findings.length > 0 && { findings: observation.findings }),
   };
   const reasoned = check.mustDiffer && result.result === 'pass' ? allEqual(result.compared) : seen;
-  return { ...judged, ...publishReasons(reasoned, judged, judged.subject) };
+  return { ...judged, ...publishReasons(reasoned, judged) };
 }
 
 export const withAdvice = ({ adviceIfUnproven: advice }: Check, seen: Observation): Observation =>
