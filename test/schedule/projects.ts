@@ -81,6 +81,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
 
   // Work with git, restic, OpenSSL, a mail server and others, without an engine.
   programs: { ...QUICK, when: 'change', files: ['programs/**/*'] },
+  // Good backups and single faults, through the exact comparison of each kind of drill, on real servers.
+  conformance: { ...COMPUTING, when: 'change', files: ['conformance/*'], workers: 2, limit: 600 },
   // Backups of a shop that can't bring it back, as their store shows.
   'own-backup': { ...COMPUTING, when: 'change', files: ['own-backup/in-store/**/*'] },
   // The files of `cli` that would make `npm test` too long.
