@@ -1,6 +1,6 @@
 // Selects the findings of an observation that its result may have. A drill's own check may wrap a built-in one, and change or hide its texts.
 import type { CheckResult, Observation } from '../model/check.ts';
-import { type Finding, Message, mapStrings, Reason, redactParams, wholeOf } from '../model/finding.ts';
+import { type Finding, Message, Reason, redactParams, wholeOf } from '../model/finding.ts';
 import { toReason } from '../model/observation.ts';
 import { causesOf, DrillError } from '../support/errors.ts';
 
@@ -9,8 +9,7 @@ type Published = Pick<CheckResult, 'reasons' | 'message'>;
 /** Returns the findings whose text the result shows, and the parts of its detail. */
 export function publishReasons(seen: Observation, result: CheckResult): Published {
   const { subject, detail, differences, findings, excluded, comparison } = result;
-  const shown: string[] = [];
-  mapStrings([detail, differences, findings, excluded, comparison], (text) => (shown.push(text), text));
+  const shown = stringsIn([detail, differences, findings, excluded, comparison]);
   const isShown = (text: string): boolean => shown.some((one) => one.includes(text));
   // A drill's own check may have these properties in another shape.
   const reasons = (Array.isArray(seen.reasons) ? (seen.reasons as readonly Reason[]) : [])
@@ -22,6 +21,11 @@ export function publishReasons(seen: Observation, result: CheckResult): Publishe
     ...(reasons.length > 0 && { reasons }),
     ...(message && (message.advice ?? message.cause) && wholeOf(message) === detail && { message }),
   };
+}
+
+function stringsIn(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }
 
 /** Returns the findings of an error that ended a drill, as far as the recorded reason shows their texts. */

@@ -45,6 +45,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   const required = check.required && !('isOpen' in observation && observation.isOpen && !check.mustDiffer);
   const seen = withoutEmptyPass(observation);
   const result = resultOf(seen);
+  const [outcome, reasoned] = check.mustDiffer ? turnRound(result, seen) : [result, seen];
   // A drill's own check may have a `data` of another shape.
   const { data } = DataFact.safeParse(observation.data);
   const judged: CheckResult = {
@@ -58,7 +59,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
     doesNotProve,
     definition: hashDefinition(check),
     seconds: monotonic() - began,
-    ...(check.mustDiffer ? turnRound(result) : result),
+    ...outcome,
     excluded: (observation.excluded ?? []).filter(({ count }) => count > 0),
     aspects: aspectsOf(check, observation, result),
     ...('comparison' in observation && { comparison: observation.comparison }),
@@ -66,7 +67,6 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
     ...(Array.isArray(observation.findings) &&
       observation.findings.length > 0 && { findings: observation.findings }),
   };
-  const reasoned = check.mustDiffer && result.result === 'pass' ? allEqual(result.compared) : seen;
   return { ...judged, ...publishReasons(reasoned, judged) };
 }
 
@@ -88,10 +88,8 @@ function observationOf(error: unknown, { mustDiffer = false }: Check): Observati
   return unproven(found('check-crashed', { error: reasonWithPlace(error), isTimeout: wasTooSlow(error) }));
 }
 
-const failedBy = (fault: Finding): Observation =>
-  observed({ compared: 1, differences: [fault], detail: fault });
-
-const allEqual = (compared: number): Observation => failedBy(found('equal-but-must-differ', { compared }));
+const failedBy = (fault: Finding, compared = 1): Observation =>
+  observed({ compared, differences: [fault], detail: fault });
 
 /** Nothing compared is never a pass. */
 function withoutEmptyPass(seen: Observation): Observation {
@@ -141,17 +139,17 @@ function resultOf(observation: Observation): Outcome {
   return { ...counts, result: 'pass', detail: detail ?? `${compared} compared, all equal` };
 }
 
-/** For a check that has to find differences. One that is unproven stays so. */
-function turnRound(outcome: Outcome): Outcome {
+/** For a check that has to find differences. One that is unproven stays so. Also returns the observation that has its findings. */
+function turnRound(outcome: Outcome, observation: Observation): [Outcome, Observation] {
   const { result, compared, mismatched, differences } = outcome;
-  if (result === 'unproven') return outcome;
+  if (result === 'unproven') return [outcome, observation];
   if (result === 'pass') {
-    const { text: detail } = found('equal-but-must-differ', { compared });
-    return { result: 'fail', compared, mismatched: 1, detail, differences: [detail] };
+    const equal = failedBy(found('equal-but-must-differ', { compared }), compared);
+    return [resultOf(equal), equal];
   }
   const first = differences[0] === undefined ? '' : `; first: ${differences[0]}`;
   // Where all is missing, nothing may have been compared.
   const seen = Math.max(compared, mismatched);
   const detail = `${mismatched} of ${seen} differ, as they have to${first}`;
-  return { result: 'pass', compared: seen, mismatched: 0, detail, differences: [] };
+  return [{ result: 'pass', compared: seen, mismatched: 0, detail, differences: [] }, observation];
 }

@@ -1,4 +1,5 @@
 // Makes the observation of a built-in check from its findings. An observation has them twice: as data, and as the texts that users' code reads.
+import { findMessage } from './check-messages.ts';
 import type { FindingFact, Observation } from './check.ts';
 import {
   type Advice,
@@ -96,12 +97,8 @@ export function toReason(finding: Finding, is: Reason['is']): Reason {
 export function adviseOnDoubts(seen: Observation, advice: Advice): Observation {
   if (!('unproven' in seen) || seen.isOpen) return seen;
   const { findings, reasons = [] } = seen;
-  const advise = (whole: string): Message =>
-    withAdvice(
-      [seen.message ?? [], reasons].flat().find((one) => wholeOf(one) === whole) ?? { text: whole },
-      advice,
-    );
-  const message = partsOf(advise(seen.unproven));
+  const advise = (whole: string): Message => withAdvice(findMessage(seen, whole) ?? { text: whole }, advice);
+  const message = advise(seen.unproven);
   return {
     ...seen,
     unproven: wholeOf(message),
