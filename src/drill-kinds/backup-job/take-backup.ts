@@ -12,6 +12,7 @@ import { type FoundBackup, restorerOf } from '../stored-backup/restorer.ts';
 import type { BucketNote } from '../../pipeline/restore/runbook/servers/bucket-notes.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import type { Seeded } from './deploy-seeded.ts';
+import { type Dropped, findDropped } from './dropped.ts';
 import type { JobDrill } from './read-job.ts';
 import { runJob } from '../../pipeline/backup/job/run-job.ts';
 import { blameUnserved, describeNote } from '../../pipeline/backup/storage/s3-calls.ts';
@@ -21,6 +22,7 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
   /** The drill with the copy of the backup as its source. */
   readonly read: ReadDrill;
   readonly found: FoundBackup;
+  readonly dropped: Dropped;
   readonly marker: string;
   readonly before: Snapshot;
   readonly after: Snapshot;
@@ -63,7 +65,11 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   const found = await step('find the backup', () =>
     findBackup(read, restorerOf(read), { at: undefined, origins }),
   ).catch(orUnserved);
-  return { read, found, data, directory, canStart, marker, before, after };
+  const { swarm } = session;
+  const dropped = findDropped(found.stored, (source) =>
+    swarm.nodes.every((node) => swarm.localDirectory(node, source) !== undefined),
+  );
+  return { read, found, dropped, data, directory, canStart, marker, before, after };
 }
 
 async function reportNotes({ storage }: Seeded): Promise<BucketNote[]> {
