@@ -9,6 +9,10 @@ export const DataFact = z.object({
   tables: count.optional(),
   bytes: count.optional(),
   expected: z.object({ count, from: z.enum(['fixtures', 'production', 'previous backup']) }).optional(),
+  changed: count.optional().describe('restored with other contents; part of `restored` and of `expected`'),
+  missing: count.optional().describe('part of `expected` only'),
+  added: count.optional().describe('part of `restored` only'),
+  notCompared: count.optional().describe('part of neither `restored` nor `expected`'),
   history: z
     .array(z.object({ takenAt: z.iso.datetime(), count }))
     .optional()

@@ -191,11 +191,11 @@ function formatFacts(report: Report): string[] {
     ...(rows.length > 0 ? ['  data:'] : []),
     ...rows
       .slice(0, MOST_ROWS)
-      .map(({ name, restored, size, expectedWithUnit, expectedFrom, newest, reason }) => {
+      .map(({ name, restored, size, expectedWithUnit, expectedFrom, explanation, newest, reason }) => {
         const notes = [
           reason && `(${reason})`,
           size,
-          expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
+          expectedWithUnit && `${expectedWithUnit} ${expectedFrom}${explanation && ` (${explanation})`}`,
           newest && `newest data from ${newest}`,
         ];
         return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();

@@ -21,6 +21,8 @@ export interface DataRow {
   /** `20,120 rows`, for output without column headings. */
   readonly expectedWithUnit: string;
   readonly expectedFrom: string;
+  /** Why the two numbers differ, or what they hide: `3 missing, 1 changed`. May be empty. */
+  readonly explanation: string;
   readonly newest: string;
   readonly newestIn: string;
   readonly trend: Trend | null;
@@ -127,6 +129,7 @@ function emptyRow(name: string, { stored, checks }: Report, subject = name): Dat
     expected: '',
     expectedWithUnit: '',
     expectedFrom: '',
+    explanation: '',
     newest: newest ? formatMinute(newest.changedAt) : '',
     newestIn: record?.column ?? '',
     trend: null,
@@ -151,9 +154,28 @@ function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report)
     expected: expected ? formatInteger(expected.count) : '',
     expectedWithUnit: expected ? formatCount(expected.count, unit) : '',
     expectedFrom: expected ? FROM[expected.from] : '',
+    explanation: explainCounts(data, result),
     trend: buildTrend(data),
     hasFailed: row.hasFailed || result === 'fail',
   };
+}
+
+/** "The previous backup" explains a difference by itself. */
+function explainCounts(data: DataFact, result: CheckResult['result']): string {
+  const { restored, expected } = data;
+  const surplus = restored - (expected?.count ?? restored);
+  if (expected?.from === 'production')
+    return surplus !== 0 && result === 'pass' ? 'counted at another time than the backup' : '';
+  // A check that only counts gives the difference of the totals.
+  const isCounted = expected?.from === 'fixtures' && (data.missing ?? data.added) === undefined;
+  const parts = [
+    [data.missing, 'missing'],
+    [data.changed, 'restored with differences'],
+    [data.added, 'added'],
+    [isCounted ? Math.abs(surplus) : 0, surplus > 0 ? 'more restored' : 'fewer restored'],
+    [data.notCompared, 'more not compared'],
+  ] as const;
+  return parts.flatMap(([number, label]) => (number ? `${formatInteger(number)} ${label}` : [])).join(', ');
 }
 
 const TREND = { bars: 14, step: 6, height: 20 };
