@@ -2,13 +2,14 @@
 // programs there, so that no lab is needed. Server and programs are Debian's.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync, realpathSync } from 'node:fs';
 import { chown, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Duplex } from 'node:stream';
+import { dirname, join } from 'node:path';
 import type { ContainerProcess, ExecOptions } from '../../src/lab/engine/start-process.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import type { Swarm } from '../../src/lab/swarm/swarm.ts';
+import { asContainerProcess } from './container-process.ts';
 import { childrenOf } from './processes.ts';
 
 /** No server runs as root. */
@@ -17,7 +18,14 @@ const AS_NOBODY = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'
 const DATABASE = 'shop';
 const PASSWORD = 'only-here';
 /** Where Debian and others have the programs of the servers. */
-const PATH = `${process.env['PATH'] ?? ''}:/usr/sbin:/usr/local/sbin`;
+const DIRECTORIES = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/local/sbin'];
+/** The clients beside the Postgres server come first: Debian's wrapper takes four times as long to start. */
+const PATH = DIRECTORIES.map((directory) => join(directory, 'postgres'))
+  .filter((server) => existsSync(server))
+  .slice(0, 1)
+  .map((server) => dirname(realpathSync(server)))
+  .concat(DIRECTORIES)
+  .join(':');
 
 interface ServerKind {
   /** Both get the directory as `$0`. */
@@ -174,35 +182,7 @@ export class LocalDatabase implements AsyncDisposable {
     const [program = '', ...args] = this.#inside(argv, user);
     const given = Object.fromEntries(env.map((one) => one.split(/=(.*)/s).slice(0, 2) as [string, string]));
     const child = spawn(program, args, { env: { PATH, ...KINDS[this.kind].env, ...given } });
-    let stderr = '';
-    let isClosed = false;
-    child.stderr.on('data', (chunk: Buffer) => (stderr += String(chunk)));
-    child.stdin.on('error', () => (isClosed = true));
-    const ended = once(child, 'close').then(([code]) => Number(code ?? 137));
-    const io = new Duplex({
-      read: () => void child.stdout.resume(),
-      write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),
-      final: (done) => {
-        child.stdin.end(() => done());
-      },
-      destroy(error, done) {
-        child.kill('SIGKILL');
-        done(error);
-      },
-    });
-    child.stdout.on('data', (chunk: Buffer) => {
-      if (!io.push(chunk)) child.stdout.pause();
-    });
-    child.stdout.on('end', () => io.push(null));
-    return {
-      io,
-      asSocket: () => io,
-      stderr: () => stderr,
-      exitCode: () => ended,
-      stdinClosed: () => isClosed,
-      hasEnded: async () => child.exitCode !== null,
-      abort: () => void io.destroy(),
-    };
+    return asContainerProcess(child);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
