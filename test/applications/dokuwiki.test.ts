@@ -14,6 +14,6 @@ test('is not green with a tenth of the pictures cut, and says why', async () => 
   expectVerdict(await firstNight(DOKUWIKI, cutPictures), 'not-recovered', {
     code: 'files-damaged',
     subject: 'storage',
-    params: { kind: 'picture', damaged: above(1), filledWithNulls: 0 },
+    params: { kind: 'picture', damaged: above(1), filledWithNulls: 0, isSample: false },
   });
 });

@@ -74,6 +74,7 @@ const asStack = (name: string, { drill, backup }: Project): Project => ({
   drill: { ...drill, stack: { site: `../${name}/compose.yml` } },
 });
 
+const ONLY_WITH_DATA = { workedBefore: false, worksOnEmptyVolumes: true };
 const FAILING_PAGE = { port: 3000, status: 500, error: 'Error: the plugin is not compatible' };
 
 const PROJECTS = {
@@ -124,14 +125,15 @@ describe('a first night', () => {
   test.each(['ends', 'ends-in-swarm'] as const)(
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
-      const { text } = expectVerdict(reports[name], 'inconclusive', {
+      const { text, params } = expectVerdict(reports[name], 'inconclusive', {
         code: 'service-not-running',
         subject: 'app',
         params: {
-          worksOnEmptyVolumes: true,
+          ...ONLY_WITH_DATA,
           error: 'the log of service "app" says "the database is of a newer version"',
         },
       });
+      expect(params['mayLack']).toBeUndefined();
       expect(reports[name].reason).toBe(`required check "services run" is unproven: ${text}`);
     },
   );
@@ -140,7 +142,7 @@ describe('a first night', () => {
     expectVerdict(reports.hangs, 'inconclusive', {
       code: 'port-not-listening',
       subject: 'app',
-      params: { port: 3000, worksOnEmptyVolumes: true },
+      params: { port: 3000, ...ONLY_WITH_DATA },
     });
   });
 
@@ -163,7 +165,7 @@ describe('a first night', () => {
     expectVerdict(reports['no-refs'], 'not-recovered', {
       code: 'git-repositories-damaged',
       subject: 'media',
-      params: { damaged: 1, read: 1 },
+      params: { damaged: 1, read: 1, filledWithNulls: 0, isSample: false },
     });
     expect(findingOf(reports['no-refs'], 'top-directories-empty')).toMatchObject({
       is: 'remark',
@@ -176,13 +178,15 @@ describe('a first night', () => {
     expectVerdict(reports[name], 'not-recovered', {
       code: 'files-damaged',
       subject: 'media',
-      params: { kind: 'picture', damaged: 3, read: 3, filledWithNulls: 3 },
+      params: { kind: 'picture', damaged: 3, read: 3, filledWithNulls: 3, isSample: false },
     });
-    expect(findingOf(reports[name], 'front-page-failing')).toMatchObject({
+    const doubt = findingOf(reports[name], 'front-page-failing');
+    expect(doubt).toMatchObject({
       is: 'doubt',
       subject: 'app',
-      params: { ...FAILING_PAGE, worksOnEmptyVolumes: true },
+      params: { ...FAILING_PAGE, ...ONLY_WITH_DATA },
     });
+    expect(doubt.params['mayLack']).toBeUndefined();
   });
 
   test('writes the name of no file', () => {
@@ -200,7 +204,10 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
     return JSON.parse(await readFile(join(shop.path, 'reports/latest/nights/report.json'), 'utf8')) as Report;
   };
   const first = await night('fails');
-  const doubt = expectVerdict(first, 'inconclusive', { code: 'front-page-failing', params: FAILING_PAGE });
+  const doubt = expectVerdict(first, 'inconclusive', {
+    code: 'front-page-failing',
+    params: { ...FAILING_PAGE, ...ONLY_WITH_DATA },
+  });
   expect(doubt.params['mayLack']).toBeUndefined();
   expect(first.reason.slice(-doubt.text.length)).toBe(doubt.text);
   expect((await program('accept', drill, 'app:3000', '--because', 'needs single sign-on')).all).toContain(

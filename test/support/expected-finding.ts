@@ -18,8 +18,8 @@ export const above = (least: number): number =>
 /** Parameters of `files-damaged`. */
 export const allFilledWithNulls = (kind?: string): object =>
   expect.toSatisfy(
-    (params: Reason['params']) =>
-      params['filledWithNulls'] === params['damaged'] && (kind === undefined || params['kind'] === kind),
+    ({ damaged, filledWithNulls, ...params }: Reason['params']) =>
+      Number(damaged) > 0 && filledWithNulls === damaged && (kind === undefined || params['kind'] === kind),
   ) as object;
 
 export const hasFinding = (findings: readonly Reason[], expected: ExpectedFinding): boolean =>

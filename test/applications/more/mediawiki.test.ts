@@ -42,7 +42,7 @@ test.each([
     {
       code: 'files-damaged',
       subject: 'images',
-      params: { kind: 'picture', damaged: above(1), filledWithNulls: 0 },
+      params: { kind: 'picture', damaged: above(1), filledWithNulls: 0, isSample: false },
     },
   ],
 ])('is not green with %s, and says why', async (_, damage, finding) => {

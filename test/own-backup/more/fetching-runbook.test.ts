@@ -195,7 +195,7 @@ test('the password of the runbook has to be that of the real repository', () => 
 test('a host that no entry names blames nobody', () => {
   const { advice } = expectVerdict(reports.host, 'inconclusive', {
     code: 'runbook-needs-network',
-    params: { line: 6, host: 'nas2' },
+    params: { line: 6, host: 'nas2', continued: false },
   });
   expect(reports.host.failure?.hint).toContain(advice?.[0]);
 });

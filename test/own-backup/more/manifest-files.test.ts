@@ -11,7 +11,7 @@ import { writeManifestOf } from '../../support/manifest-of.ts';
 import { needs } from '../../support/needs.ts';
 import { MAIN } from '../../support/program.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { faultsOf, like } from '../../support/expected-finding.ts';
+import { above, faultsOf, like } from '../../support/expected-finding.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1';
 const DECLARED = ['uploads', 'themes', 'archive', 'cache'];
@@ -105,7 +105,7 @@ test(
         like({
           code: 'production-mount-not-defined',
           subject: 'shop_plugins',
-          params: { isBindMount: false },
+          params: { files: above(0), isBindMount: false },
         }),
       ],
     });

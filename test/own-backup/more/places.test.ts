@@ -84,7 +84,9 @@ describe('a drill', needs('restic', 'sqlite3'), () => {
     const { verdict, reason, checks } = reports.forgotten;
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('there is no restore target for ./conf') as string,
+      reason: expect.stringContaining(
+        'there is no restore target for ./conf (used by service settings)',
+      ) as string,
     });
     expect(findingOf(reports.forgotten, 'restore-target-missing').params).toMatchObject({
       targets: [{ name: './conf', services: ['settings'] }],

@@ -194,7 +194,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     const { checks, reason } = reports.surviving;
     const answers = checks.find(({ kind }) => kind === 'application-answers');
     expect(reasonsOf(answers), reason).toContainEqual(
-      like({ code: 'front-page-failing', params: { worksOnEmptyVolumes: true } }),
+      like({ code: 'front-page-failing', params: { workedBefore: false, worksOnEmptyVolumes: true } }),
     );
   });
 

@@ -88,7 +88,9 @@ describe('an incomplete backup with a manifest', needs('root'), () => {
   test('advises the database that the application has created', () => {
     expect(firstOf('no-new-database')).toMatchObject({
       result: 'unproven',
-      params: { database: DATABASE },
+      code: 'dump-loaded-into-unused-database',
+      subject: 'db',
+      params: { database: DATABASE, loadedInto: 'shop' },
       advice: expect.any(Array),
     });
   });

@@ -123,7 +123,8 @@ describe('a good backup with a manifest', needs('root'), () => {
     expect(files.result).toBe('pass');
     expect(findingOf(files, 'files-may-be-chunks').params).toMatchObject({ files: 3 });
     expect(codesOf(files)).toContain('sqlite-full-text-index-stale');
-    expect(findingOf(first, 'dump-full-text-index-stale')).toMatchObject({ subject: 'web', is: 'doubt' });
+    const dump = checkOf(first, 'dump-without-warning', 'web');
+    expect([dump.result, codesOf(dump)[0]]).toEqual(['unproven', 'dump-full-text-index-stale']);
   });
 
   test('has no new database if the drill names that of the application', () => {
@@ -145,7 +146,7 @@ describe('a good backup with a manifest', needs('root'), () => {
     await project.restic('forget', '--keep-last', '1');
     expectVerdict(await project.drill(fields), 'not-recovered', {
       code: 'older-backups-gone',
-      params: { because: expect.stringMatching(/\b6\b/) },
+      params: { because: expect.stringMatching(/^6 disappeared/) },
     });
   });
 });

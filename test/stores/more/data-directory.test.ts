@@ -58,5 +58,7 @@ test('only the table with the damaged page is named', async () => {
   expect(integrityOf(report).map(faultsOf)).toMatchObject(
     SERVERS.map(({ name }) => [{ subject: `${name}-data`, params: { table: 'orders' } }]),
   );
-  expectVerdict(report, 'not-recovered', { params: { table: 'orders' } });
+  // Which damage the checker reports depends on the server.
+  const cause = expectVerdict(report, 'not-recovered', { params: { table: 'orders' } });
+  expect(integrityOf(report).flatMap(faultsOf)).toContainEqual(cause);
 });
