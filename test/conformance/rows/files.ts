@@ -164,7 +164,7 @@ const CHANGED_FILES = [
       names: 'latest',
     },
   ),
-  fault('rsync --munge-links', rsync(SYMLINK, '-a --munge-links'), {
+  fault('rsync --munge-links', rsync(SYMLINK, '-a -M--munge-links'), {
     code: 'symlinks-changed',
     names: 'latest',
   }),

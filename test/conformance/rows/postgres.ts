@@ -120,9 +120,7 @@ const GOOD = [
     dump("ALTER TABLE orders DROP status; UPDATE orders SET note = '' WHERE id = 1;", '--column-inserts'),
   ),
   good('a stale materialized view', dump(`${MATERIALIZED} DELETE FROM orders WHERE id > 40;`)),
-  good('a higher sequence', afterRestore(dump(''), sql("SELECT setval('orders_id_seq', 1000)")), {
-    strict: 'fail',
-  }),
+  good('a higher sequence', afterRestore(dump(''), sql("SELECT setval('orders_id_seq', 1000)"))),
   good(
     'the same password with a new salt',
     afterRestore(

@@ -41,7 +41,7 @@ export function toolContainers(directory: string, pathOf: (volume: string) => st
       const { Entrypoint = [], Env = [], User = '0:0' } = specs.get(root) as ContainerSpec;
       const given = Object.fromEntries(Env.map((one) => one.split(/=(.*)/s).slice(0, 2) as [string, string]));
       const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', USERSPEC: User, ...given };
-      const argv = ['--mount', '--propagation=private', 'sh', '-c', ENTER, root, ...Entrypoint];
+      const argv = ['--mount', '--propagation=private', 'sh', '-c', ENTER, root, Entrypoint].flat();
       const running = asContainerProcess(spawn('unshare', argv, { env }));
       await sendInput(running, input);
       return running;
