@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import sqlite3
+import stat
 import sys
 
 path, kind, log = sys.argv[1], sys.argv[2], int(sys.argv[3])
@@ -102,6 +103,21 @@ def read(database):
     return {"tables": tables, "definitions": definitions, "fullTextDiffers": index_differs}
 
 
+def give_access():
+    """The file gets the owner, mode and attributes of the one that it replaces. Otherwise, whoever may replace it may also write to it."""
+    if directory != missing:
+        os.chown(directory, owner.st_uid, owner.st_gid)
+    if os.path.isfile(path) and not os.path.islink(path):
+        replaced = os.stat(path)
+        os.chown(part, replaced.st_uid, replaced.st_gid)
+        shutil.copystat(path, part)
+        os.utime(part)
+    else:
+        os.chown(part, owner.st_uid, owner.st_gid)
+        if not owner.st_mode & stat.S_ISVTX:
+            os.chmod(part, stat.S_IMODE(os.stat(part).st_mode) | owner.st_mode & 0o022)
+
+
 def remove_temporary_files():
     for name in [part, part + "-journal", part + "-wal", part + "-shm"]:
         if os.path.lexists(name):
@@ -124,8 +140,7 @@ try:
         database = sqlite3.connect(part)
     contents = read(database)
     database.close()
-    for name in [part, *(parent for parent in [directory] if parent != missing)]:
-        os.chown(name, owner.st_uid, owner.st_gid)
+    give_access()
     os.replace(part, path)
     # All of it is in the file: the log of another one, as a copy of the volume has it, would be applied again.
     for name in [path + "-wal", path + "-shm", path + "-journal"]:

@@ -228,6 +228,28 @@ describe('sqlite', needs('sqlite3'), () => {
   const titles = (): string =>
     execFileSync('sqlite3', [loaded, 'SELECT hex(title) FROM books'], { encoding: 'utf8' });
 
+  test(
+    'gives the file the access of the one that it replaces, or else of its directory',
+    needs('root'),
+    () => {
+      const accessAfter = (script: string): string => {
+        const cwd = mkdtempSync(join(folder, 'volume-'));
+        const all = `umask 022; ${script}; python3 "$0" "$PWD/app.db" sql 0 >&2; stat -c '%u:%g %a' app.db`;
+        const input = 'CREATE TABLE books (title);';
+        return execFileSync('sh', ['-ec', all, program], {
+          cwd,
+          input,
+          encoding: 'utf8',
+          stdio: 'pipe',
+        }).trim();
+      };
+      expect(accessAfter(': >app.db; chown 33:34 app.db; chmod 660 app.db')).toBe('33:34 660');
+      expect(accessAfter('chown 35:36 .; chmod 755 .')).toBe('35:36 644');
+      expect(accessAfter('chown 0:36 .; chmod 775 .')).toBe('0:36 664');
+      expect(accessAfter('chmod 1777 .')).toBe('0:0 644');
+    },
+  );
+
   test.for([
     [
       'several statements in a line',
