@@ -7,7 +7,8 @@ import type { StoredFile } from '../store.ts';
 import { linesOf } from '../tool.ts';
 
 /** `path` is as the archive has it. A link has its target as contents, and so has `bytes`. */
-export type ZipEntry = Pick<StoredFile, 'path' | 'type' | 'mode' | 'bytes' | 'changedAt'>;
+export type ZipEntry = Pick<StoredFile, 'path' | 'type' | 'mode' | 'bytes' | 'changedAt'> &
+  Partial<Pick<StoredFile, 'uid' | 'gid'>>;
 
 export interface Zip {
   /** Absolute path. */

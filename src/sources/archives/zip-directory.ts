@@ -10,6 +10,9 @@ const UTF8_FLAG = 0x800;
 const FILE_TYPE = 0o170000;
 const TYPES: Readonly<Record<number, ZipEntry['type']>> = { 0o040000: 'directory', 0o120000: 'symlink' };
 const DOS_DIRECTORY = 0x10;
+const UNIX_OWNER_FIELD = 0x7875;
+/** The largest id that fits into a tar header. */
+const LARGEST_ID = 0o7777777;
 
 /** Returns the entries in the order in which 7-Zip prints their contents. @throws the library's error for a damaged file */
 export async function listZipDirectory(file: string): Promise<ZipEntry[]> {
@@ -43,5 +46,14 @@ function toZipEntry(entry: Entry, name: string): ZipEntry {
     mode: unixMode & 0o400 ? unixMode & 0o7777 : usualMode,
     bytes: type === 'directory' ? 0 : uncompressedSize,
     changedAt: Math.floor(entry.getLastModDate({ timezone: 'UTC' }).getTime() / 1000) * 1000,
+    ...ownerOf(entry),
   };
+}
+
+/** Info-ZIP writes a version, and then each id after its length, which is 4 on Linux. */
+function ownerOf({ extraFields }: Entry): Pick<ZipEntry, 'uid' | 'gid'> {
+  const data = extraFields.find(({ id }) => id === UNIX_OWNER_FIELD)?.data;
+  if (data?.length !== 11 || data[0] !== 1 || data[1] !== 4 || data[6] !== 4) return {};
+  const [uid, gid] = [data.readUInt32LE(2), data.readUInt32LE(7)];
+  return Math.max(uid, gid) > LARGEST_ID ? {} : { uid, gid };
 }

@@ -108,8 +108,8 @@ async function addAll(tar: Pack, entries: readonly ZipEntry[], contents: Readabl
       left -= chunk.length;
     }
   }
-  for (const { path, type, mode, bytes, changedAt } of entries) {
-    const header = { name: path, mode, mtime: new Date(changedAt), uid: 0, gid: 0 };
+  for (const { path, type, mode, bytes, changedAt, uid = 0, gid = 0 } of entries) {
+    const header = { name: path, mode, mtime: new Date(changedAt), uid, gid };
     if (type === 'directory') tar.entry({ ...header, type });
     else if (type === 'symlink') tar.entry({ ...header, type, linkname: String(await buffer(take(bytes))) });
     else await pipeline(take(bytes), tar.entry({ ...header, size: bytes }));
