@@ -55,7 +55,7 @@ const LIBRARY = {
   model: { may: [], types: BASICS },
   'lab/containers': { may: BASICS },
   'lab/vault': { may: BASICS },
-  sources: { may: ['support'] },
+  sources: { may: ['support'], types: ['model'] },
   databases: { may: [...BASICS, 'lab/containers'], types: ['sources'] },
   'swarm-backup': { may: BASICS },
   drill: { may: ['support', 'model'], types: ['lab', 'lab/swarm', 'lab/vault'] },

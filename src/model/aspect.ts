@@ -25,6 +25,9 @@ export const FILE_ASPECTS = [
   'root directory',
 ] as const;
 
+/** What Linux stores as extended attributes. */
+export const FILE_ATTRIBUTES = ['extended attributes', 'file capabilities', 'ACLs'] as const;
+
 /** Of a Postgres database. */
 export const DATABASE_ASPECTS = ['rows', 'sequences', 'schema', 'roles and grants'] as const;
 

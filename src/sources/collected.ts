@@ -1,4 +1,5 @@
 // A backup that a job has written in the lab, and that the drill has copied to this machine. It is read without this machine's credentials.
+import type { Aspect } from '../model/aspect.ts';
 import type { CommonFields } from './kind.ts';
 import { readToolEnvironment, type ToolEnvironment } from './tool.ts';
 
@@ -17,6 +18,10 @@ export interface Collected {
   readonly files: readonly string[];
   /** What the files had in the lab. Empty if the copies have the same, which takes root. */
   readonly owners: Owners;
+  /** What the files of a plain directory may have had in the lab, and their copies lack. */
+  readonly dropped: ReadonlySet<Aspect>;
+  /** The paths of the symlinks that have another target in the copy. */
+  readonly rewrittenLinks: readonly string[];
 }
 
 /** A symbol, so that no drill file can set it and no report contains it. */

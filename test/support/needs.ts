@@ -39,6 +39,7 @@ const KNOWN = {
   // Debian 12 has no package of it: .ci/steps.sh takes it from conda-forge.
   actionlint: {},
   age: tool('age'),
+  attributes: { ...tool('acl', 'attr', 'libcap2-bin'), ...allOf('setfacl', 'setfattr', 'setcap') },
   bash: tool('bash'),
   borg: tool('borgbackup'),
   bsdtar: tool('libarchive-tools'),

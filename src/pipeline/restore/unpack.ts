@@ -7,7 +7,9 @@ import type { Packed } from '../../sources/store.ts';
 import { runProgram } from '../../support/program/command.ts';
 
 const FOLDER = '.swarm-drill-unpacked';
-const KEEP = '--same-permissions --numeric-owner --acls --xattrs';
+/** By default, tar extracts only `user.*`. `--acls` alone loses an ACL that names a user who is unknown here. SELinux labels belong to the machine. */
+const ATTRIBUTES = ['user.*', 'security.capability', 'system.posix_acl_*'];
+const KEEP = `--same-permissions --numeric-owner --acls --xattrs ${ATTRIBUTES.map((name) => `'--xattrs-include=${name}'`).join(' ')}`;
 
 /** A symlink on the way to the wanted directory, or in place of the temporary tar, would lead to files of this machine. */
 const REFUSE_LINKS = `

@@ -2,12 +2,12 @@
 import { lstat, mkdir, readdir, readlink, symlink, unlink } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import type { Readable } from 'node:stream';
-import { finished } from 'node:stream/promises';
+import { type Aspect, FILE_ATTRIBUTES } from '../../../model/aspect.ts';
 import { findEscapingLink } from '../../../sources/escaping-link.ts';
 import { AS_THEY_WERE, gnuTar } from '../../../sources/gnu-tar.ts';
 import { linesOf } from '../../../sources/tool.ts';
 import { finding } from '../../../support/errors.ts';
-import { runProgram, streamProgram } from '../../../support/program/command.ts';
+import { runProgram } from '../../../support/program/command.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import type { InDirectory } from './directories.ts';
@@ -16,11 +16,21 @@ import type { PlannedStore } from './plan-storage.ts';
 /** tar exits with code 1 if a file changes meanwhile, such as a sidecar's log. */
 const PACK = `${commandLine(['tar', '--create', '--format=posix', '--sparse', ...AS_THEY_WERE, '.'])} || [ $? = 1 ]`;
 
+/** The empty directory of another node must not give its owner and mode to the merged copy. */
+const unlessEmpty = (script: string, otherwise = 'true'): string =>
+  `if [ "$(ls -A | head -n 1)" ]; then ${script}; else ${otherwise}; fi`;
+const EMPTY_TAR = 'head -c 1024 /dev/zero';
+
+/** Without root, the restore packs the copy from its listing. */
+const WITHOUT_ROOT: readonly Aspect[] = [...FILE_ATTRIBUTES, 'hard links', 'FIFOs', 'devices'];
+
 interface CollectOptions {
   /** The store's directory on each node, which are merged, or the one on its server. */
   readonly from: readonly InDirectory[];
   /** Absolute paths under which the job sees the store. */
   readonly seenAs: readonly string[];
+  /** What `from` lacks already. */
+  readonly dropped?: readonly Aspect[];
   readonly isRoot?: boolean;
 }
 
@@ -28,7 +38,7 @@ interface CollectOptions {
 export async function collectStore(
   store: PlannedStore,
   directory: string,
-  { from, seenAs, isRoot = process.getuid?.() === 0 }: CollectOptions,
+  { from, seenAs, dropped = [], isRoot = process.getuid?.() === 0 }: CollectOptions,
 ): Promise<void> {
   const copy = join(directory, store.copy);
   // Repositories and archives have the owners of their contents inside.
@@ -38,8 +48,15 @@ export async function collectStore(
   // With --ignore-zeros, tar reads its input to the end.
   const extract = ['--extract', '--file=-', '--ignore-zeros', `--directory=${copy}`, ...options];
   await mkdir(copy, { recursive: true });
+  const drop = (aspects: readonly Aspect[]): void => aspects.forEach((one) => store.dropped.add(one));
+  store.dropped.clear();
+  drop([...dropped, ...(isRoot ? [] : WITHOUT_ROOT)]);
+  // tar only warns if the file system of the copy has no such attributes.
+  const onWarnings = (text: string): void => drop(/xattr|acl_/.test(text) ? FILE_ATTRIBUTES : []);
   for (const run of from) {
-    await run(PACK, { read: (input) => finished(streamProgram(gnuTar(), extract, { input }).resume()) });
+    await run(unlessEmpty(PACK, EMPTY_TAR), {
+      read: (input) => runProgram(gnuTar(), extract, { input, onWarnings }),
+    });
     if (!keepsOwners) await runProgram('chmod', ['-R', 'u+rwX', copy]);
   }
   if ((await readdir(copy)).length === 0)
@@ -51,7 +68,8 @@ export async function collectStore(
   const links = (await runProgram('find', [copy, '-type', 'l', '-print0']))
     .split('\0')
     .filter((path) => path !== '' && !path.includes('\uFFFD'));
-  for (const link of links) await makeRelative(link, copy, seenAs);
+  store.rewrittenLinks.length = 0;
+  for (const link of links) if (await makeRelative(link, copy, seenAs)) store.rewrittenLinks.push(link);
   // The reader of a plain directory follows no escaping symlink, but restic and borg would.
   for (const link of isPlain ? [] : links)
     if ((await findEscapingLink(copy, link)) !== undefined) await unlink(link);
@@ -59,18 +77,19 @@ export async function collectStore(
   store.owners.clear();
   if (isPlain && !isRoot)
     for (const run of from)
-      await run(String.raw`find . -printf '%U %G %m %P\0'`, {
+      await run(unlessEmpty(String.raw`find . -printf '%U %G %m %P\0'`), {
         read: (listing) => recordOwners(listing, copy, store),
       });
 }
 
-/** `latest -> /mnt/backups/2026-03-01` has to point into the copy, and not to that path of this machine. */
-async function makeRelative(link: string, copy: string, seenAs: readonly string[]): Promise<void> {
+/** `latest -> /mnt/backups/2026-03-01` has to point into the copy, and not to that path of this machine. @returns whether it changed */
+async function makeRelative(link: string, copy: string, seenAs: readonly string[]): Promise<boolean> {
   const target = await readlink(link);
   const root = seenAs.find((path) => isWithin(target, path));
-  if (root === undefined) return;
+  if (root === undefined) return false;
   await unlink(link);
   await symlink(relative(dirname(link), join(copy, relative(root, target))) || '.', link);
+  return true;
 }
 
 async function recordOwners(listing: Readable, copy: string, { owners }: PlannedStore): Promise<void> {

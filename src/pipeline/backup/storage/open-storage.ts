@@ -83,8 +83,8 @@ async function prepareServer(
   await run(repository ? UNPACK : 'true', { input: repository });
   await served.upload?.();
   return async (directory) => {
-    await served.download?.();
-    await collectStore(store, directory, { from: [run], seenAs: [served.path] });
+    const dropped = (await served.download?.()) ?? [];
+    await collectStore(store, directory, { from: [run], seenAs: [served.path], dropped });
   };
 }
 

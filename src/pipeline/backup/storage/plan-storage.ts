@@ -1,6 +1,7 @@
 // Plans where a backup job writes inside the lab. Jobs prune, so the code that reads backups only ever gets a copy's address.
 import { join } from 'node:path';
 import type { MachineNeeds } from '../../../drill/conditions.ts';
+import type { Aspect } from '../../../model/aspect.ts';
 import { asCollected, type Collected, type Ownership } from '../../../sources/collected.ts';
 import { usage } from '../../../support/errors.ts';
 import { readStacks } from '../../deploy/session.ts';
@@ -16,8 +17,10 @@ import { withoutPaths } from './without-storage.ts';
 export interface PlannedStore extends LocatedSource, Collected {
   /** The name of its copy's directory. */
   readonly copy: string;
-  /** `collect` fills it. */
+  /** `collect` fills these three. */
   readonly owners: Map<number, Ownership>;
+  readonly dropped: Set<Aspect>;
+  readonly rewrittenLinks: string[];
 }
 
 export interface StoragePlan {
@@ -55,6 +58,8 @@ export async function planStorage(written: BackupDrill, base: string): Promise<S
       copy: `${stores.size + 1}-${field}`,
       nodePath: nodePathsOf([one])[0],
       owners: new Map(),
+      dropped: new Set(),
+      rewrittenLinks: [],
     };
     stores.set(key, store);
     copies.set(where, (directory) =>

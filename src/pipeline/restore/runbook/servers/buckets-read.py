@@ -1,4 +1,7 @@
-"""Copies the objects below a path of a bucket to /vault/new/<bucket>, each with its upload time: `buckets-read.py <bucket> <path>`."""
+"""Copies the objects below a path of a bucket to /vault/new/<bucket>, each with its upload time: `buckets-read.py <bucket> <path>`.
+
+Prints `has-owners` if an object has the owner of its file as metadata, which the copy lacks.
+"""
 
 import os
 import sys
@@ -7,6 +10,9 @@ from swift.common.internal_client import InternalClient
 
 NEW, CONFIG, ACCOUNT = "/vault/new", "/etc/swift/read.conf", "drill"
 bucket, prefix = sys.argv[1], f"{sys.argv[2].rstrip('/')}/".lstrip("/")
+# As s3cmd and `rclone --metadata` store it.
+OWNER_HEADERS = {"x-object-meta-s3cmd-attrs", "x-object-meta-uid"}
+has_owners = False
 
 with open(CONFIG, "w") as config:
     # slo joins the parts of a multipart upload.
@@ -24,3 +30,7 @@ for name in (one["name"] for one in inside.iter_objects(ACCOUNT, bucket, prefix=
     with open(path, "wb") as file:
         file.writelines(body)
     os.utime(path, (float(headers["X-Timestamp"]),) * 2)
+    has_owners |= any(header.lower() in OWNER_HEADERS for header in headers)
+
+if has_owners:
+    print("has-owners")

@@ -106,7 +106,12 @@ export async function openBuckets(
       server,
       path: `/vault/new/${bucket}${path}`,
       upload,
-      download: () => exec(['python3', '-', bucket, path], readScript('buckets-read.py')),
+      async download() {
+        const printed = await exec(['python3', '-', bucket, path], readScript('buckets-read.py'));
+        return printed.includes('has-owners')
+          ? ['owner', 'mode', 'root directory', 'extended attributes']
+          : [];
+      },
     }),
     async put({ bucket, path }, files) {
       const arrived = await putOnServer(server, `/vault/new/${bucket}${path}`, files);

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { countFiles } from '../../../verify/trends/count-files.ts';
 import { execInContainer } from '../../../../lab/engine/process.ts';
+import type { Aspect } from '../../../../model/aspect.ts';
 import type { StoredFile, StoredItem } from '../../../../sources/store.ts';
 import type { Server } from '../../../../lab/swarm/site.ts';
 import { type Arrived, compareListing, LIST } from '../../files.ts';
@@ -33,8 +34,8 @@ export interface ServerDirectory {
   readonly path: string;
   /** For a bucket: moves the directory's files into it. */
   readonly upload?: () => Promise<unknown>;
-  /** For a bucket: copies its objects to the directory. */
-  readonly download?: () => Promise<unknown>;
+  /** For a bucket: copies its objects to the directory. @returns what their metadata has, and the files lack */
+  readonly download?: () => Promise<readonly Aspect[]>;
 }
 
 /** A folder, or a file with its entry in the store. */
