@@ -177,7 +177,10 @@ function shownArgument({ text, plain, hasCommand }: Word, before: Before): strin
   if (DECLARES.test(program)) return shownAssignment(plain) ?? (/^\w+$/.test(plain) ? text : HIDDEN);
   if (program === 'read' && option === '' && /^\w+$/.test(plain)) return text;
   if (/^(?:for|case|select)$/.test(program) && /^(?:in|\w)$/.test(plain)) return text;
-  if (RUNS_ANOTHER.test(program) && isProgram(plain.replace(/:[\w.-]{1,20}$/, ''))) {
+  // A variable may stand for `docker exec` or `docker compose`: `$run psql`, `$DC exec db psql`.
+  if (VARIABLE.test(program) && option === '' && /^(?:exec|run)$/.test(plain)) return text;
+  const mayRunAnother = RUNS_ANOTHER.test(program) || (VARIABLE.test(program) && option === '');
+  if (mayRunAnother && isProgram(plain.replace(/:[\w.-]{1,20}$/, ''))) {
     Object.assign(before, { ...atStart(), program: plain, subcommands: SUBCOMMANDS[plain] ?? 0 });
     return text;
   }

@@ -6,6 +6,9 @@ import { shownScript } from '../../../../src/support/redaction/shell.ts';
 beforeAll(() => knowNames(['shop', 'shop_db', 'shop_uploads', 'web', 'deploy/shop.yml']));
 
 test.for([
+  ['zcat $DATA | $run psql -c tulip', 'zcat $DATA | $run psql -c …'],
+  ['${DC} exec -T shop_db mariadb -ptulip', '${DC} exec -T shop_db mariadb -p…'],
+  ['$client -a postgres', '$client -a …'],
   ['rabbitmqctl add_user app tulip', 'rabbitmqctl add_user … …'],
   ['mc alias set prod https://s3.example.com backup tulip', 'mc alias set … https://… … …'],
   ['mongorestore -u root -p tulip --archive=/srv/a', 'mongorestore -u … -p … --archive=/srv/a'],
