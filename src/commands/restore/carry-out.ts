@@ -149,6 +149,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     drill: job.drill,
     found: job.found,
     gaps: whole.gaps,
+    isPartial: job.only !== undefined,
     data: { ...data, differences: [] },
     seconds: monotonic() - began,
   };
@@ -156,7 +157,6 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   const checks = await startAndCheck(job, filled, {
     limit,
     onRemark: (remark) => void aboutManifests.push(remark),
-    isPartial: job.only !== undefined,
   });
   await deployment.settle();
   const verdict = judgeChecks(whole, checks);

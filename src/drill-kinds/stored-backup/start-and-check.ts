@@ -17,8 +17,6 @@ import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 interface Options {
   /** How long the services may take to start. */
   readonly limit: Seconds;
-  /** Whether only some of the drill's targets were restored. */
-  readonly isPartial: boolean;
   /** Gets each reason why a manifest is not used. */
   readonly onRemark: (remark: string) => void;
 }
@@ -30,9 +28,9 @@ interface Options {
 export async function startAndCheck(
   read: ReadDrill,
   filled: Filled,
-  { limit, isPartial, onRemark }: Options,
+  { limit, onRemark }: Options,
 ): Promise<CheckResult[]> {
-  const { session, found } = filled;
+  const { session, found, isPartial } = filled;
   // A command may write.
   const drill = { ...read.drill, expect: read.drill.expect.filter((one) => !('command' in one)) };
   const questions = questionsOf(

@@ -32,6 +32,8 @@ export interface Filled {
   readonly seconds: number;
   /** Set by a TypeScript drill, which may have restored only these. Checks must leave its other data in place. */
   readonly replaced?: { readonly mounts: readonly Volume[]; readonly servers: readonly ServiceFacts[] };
+  /** Whether `restore --only` has restored only some of the drill's targets. */
+  readonly isPartial?: boolean;
   /** Data that the plan of a real restore has found, and does not restore. */
   readonly gaps?: readonly JudgedGap[];
 }

@@ -7,7 +7,7 @@ import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { isAbout } from '../../../project/drill-file/is-about.ts';
-import { type FilesTarget, isFromBackup, type Target } from '../../../project/drill-file/targets.ts';
+import type { FilesTarget, Target } from '../../../project/drill-file/targets.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { nameInDrill } from '../../locate/origins/missing-entries.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
@@ -23,6 +23,8 @@ export interface Restore {
   readonly drill: Pick<BackupDrill, 'restore' | 'unused'>;
   readonly targets: readonly Target[];
   readonly found: { readonly stored: readonly StoredTarget[] };
+  /** Whether `restore --only` has left the other mounts alone. */
+  readonly isPartial?: boolean | undefined;
   /** Set if only these were restored. */
   readonly replaced?: { readonly mounts: readonly { readonly name: string }[] };
 }
@@ -83,7 +85,7 @@ function matchMount(
   uses: readonly Use[],
   restore: Restore,
 ): MatchedMount | undefined {
-  const { asked, drill, targets, found, replaced } = restore;
+  const { asked, drill, targets, found, replaced, isPartial } = restore;
   const located = uses.map((use) => locate(mount, use));
   const own = located.find(({ isDeclared }) => isDeclared) ?? located[0];
   if (!own) return undefined;
@@ -95,7 +97,6 @@ function matchMount(
       one.target.kind === 'files' && !one.target.forRunbook && overlaps(one.target.source),
   );
   if (uses.some(({ service, path }) => service && isDataDirectory(service, path))) return undefined;
-  const isPartial = found.stored.length < targets.filter(isFromBackup).length;
   if (entries.length === 0 && (isPartial || isFilledOtherwise(own, uses, targets))) return undefined;
   const names = [
     written,
