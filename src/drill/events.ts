@@ -4,6 +4,7 @@ import type { ProofRow } from '../model/disaster.ts';
 import { count, duration, type Fact } from '../model/fact.ts';
 import { Reason } from '../model/finding.ts';
 import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
+import type { JobOutputFact } from '../model/job-output.ts';
 import type { PartFact } from '../model/part.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { RunbookFact } from '../model/runbook.ts';
@@ -221,6 +222,7 @@ export type JournalEvent = { readonly t: number } & (
   | { readonly event: 'adapted'; readonly differences: readonly string[] }
   /** The user's own runbook has ended, or was stopped. A second run that only tries something is no event. */
   | ({ readonly event: 'runbook' } & RunbookFact)
+  | ({ readonly event: 'job-output' } & JobOutputFact)
   | ({ readonly event: 'restore-forecast' } & RestoreForecast)
   | ({ readonly event: 'production' } & ProductionFact)
   | ({ readonly event: 'source' } & BackupSource)

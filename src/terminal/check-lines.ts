@@ -205,12 +205,11 @@ function formatPosition(check: CheckResult, all: readonly CheckResult[]): string
 }
 
 /** A green summary lists all changes. Any other has only the losses, so it warns of a table or directory that has halved. */
-const listWarnings = ({ checks, verdict }: Report): Problem[] =>
-  checks.flatMap((check) =>
-    [
-      ...listRemarks(check),
-      ...(check.comparison?.changes ?? [])
-        .filter(({ isHalved }) => isHalved && verdict !== 'recovered')
-        .map(({ text }) => problemOf(check, text)),
-    ].map(({ text, advice }) => ({ text, advice })),
-  );
+const listWarnings = ({ checks, verdict }: Report): Problem[] => [
+  ...listRemarks(checks),
+  ...checks.flatMap((check) =>
+    (check.comparison?.changes ?? [])
+      .filter(({ isHalved }) => isHalved && verdict !== 'recovered')
+      .map(({ text }) => problemOf(check, text)),
+  ),
+];

@@ -1,13 +1,13 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
 import { detailOf } from '../model/check-messages.ts';
-import type { CheckResult } from '../model/check.ts';
 import { countStatus, isRequiredButUnproven } from '../pipeline/report/check-status.ts';
 import { describeGain } from '../pipeline/report/concurrency.ts';
 import type { Report, Run } from '../pipeline/report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../pipeline/report/view/advice.ts';
 import { buildChanges } from '../pipeline/report/view/drill/changes-view.ts';
 import { describeComparedData, listData } from '../pipeline/report/view/drill/data-view.ts';
+import { listJobErrors } from '../pipeline/report/view/drill/job-output-view.ts';
 import { briefReason, listDoubts, testsOwnBackup } from '../pipeline/report/view/drill/problems.ts';
 import { listFacts } from '../pipeline/report/view/drill/summary-view.ts';
 import { formatLongDate, NOT_MEASURED } from '../pipeline/report/view/format.ts';
@@ -20,8 +20,7 @@ import { REDACTED, REDACTED_NOTE, withoutDigests } from './redacted.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../pipeline/report/view/drill/production-view.ts';
 import type { Basis } from '../drill/verdict/basis.ts';
-import { countProblems, isDecidedByUnproven } from '../drill/verdict/verdict.ts';
-import { count } from '../support/count.ts';
+import { countProblems, findDecidingUnproven } from '../drill/verdict/verdict.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(
@@ -78,6 +77,10 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...explainMasks(shown.join('\n'), audience),
     ...shown.slice(1),
     ...printed,
+    ...listJobErrors(report).flatMap(({ lead, errors }) => [
+      `  ${lead}:`,
+      ...errors.map((line) => `    | ${line}`),
+    ]),
     ...(isAdvised ? [] : [`  what to do: ${advice}`]),
     ...(file ? [`  drill file: ${file}`] : []),
     ...(removed === undefined ? [] : [`    ${removed}`]),
@@ -88,10 +91,10 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
 
 /** Whether only unproven checks stand in the way, and each is listed with its advice. */
 const areUnprovenAdvised = (report: Report): boolean =>
-  isDecidedByUnproven(report) &&
-  listBlocking(report).every((check) => listDoubts(check).length > 0 || detailOf(check).advice);
-
-const listBlocking = ({ checks }: Report): CheckResult[] => checks.filter(isRequiredButUnproven);
+  findDecidingUnproven(report) !== undefined &&
+  report.checks
+    .filter(isRequiredButUnproven)
+    .every((check) => listDoubts(check).length > 0 || detailOf(check).advice);
 
 /** Unless the verdict is green, the table of data and the unproven checks already say what a real restore would skip. */
 function formatRealRestore({ verdict, stored }: Report, colours: Palette): string[] {
@@ -134,16 +137,11 @@ function formatResult(report: Report, colours: Palette): string[] {
   ];
 }
 
-/** A reason that quotes a check with its name and its advice is too long to print twice. */
-function formatReason(report: Report): string {
-  const failed = countStatus(report.checks, 'fail');
-  if (failed > 1 && !testsOwnBackup(report) && hasOnlyRemedies(report))
-    return `${failed} checks failed (see below)`;
-  if (hasOnlyRemedies(report)) return briefReason(report, (more) => `. See below for ${more}`);
-  if (!isDecidedByUnproven(report)) return report.reason;
-  const { length } = listBlocking(report);
-  return `${count(length, 'required check is', 'required checks are')} unproven (see below)`;
-}
+/** The lists of checks have the advice. */
+const formatReason = (report: Report): string =>
+  hasOnlyRemedies(report) || findDecidingUnproven(report)
+    ? briefReason(report, (more) => `. See below for ${more}`)
+    : report.reason;
 
 function formatChanges(report: Report): string[] {
   const changes = buildChanges(report);

@@ -10,6 +10,8 @@ import { stringify } from 'yaml';
 import { listFiles, tarOfFiles } from '../../src/pipeline/deploy/host-files.ts';
 import { BackupDrill } from '../../src/project/drill-file/definition.ts';
 import { readJobDrill } from '../../src/drill-kinds/backup-job/read-job.ts';
+import { Journal } from '../../src/drill/journal.ts';
+import { withTrace } from '../../src/support/trace.ts';
 import { JobOutput } from '../../src/pipeline/backup/job/output.ts';
 import { openSql } from '../../src/pipeline/seed/seed-sql.ts';
 import { stack } from '../../src/drill-kinds/scenario/workload.ts';
@@ -93,6 +95,22 @@ test('hides the passwords that a failing job traces', () => {
   expect(output.failure('failed').output).toBe(
     '+ PGPASSWORD=… AWS_SECRET_ACCESS_KEY=… dump --password=… --table=orders',
   );
+});
+
+test('keeps the output of a job that exits with code 0, with its errors and without passwords', async () => {
+  const output = new JobOutput('the job');
+  const error = 'pg_dump: error: password authentication failed';
+  output.set('manager-1', `+ PGPASSWORD=s3cret pg_dump\n${error}\n${error}\n0 errors\n`);
+  using journal = new Journal(root);
+  await withTrace(journal, new AbortController().signal, async () => output.requireSuccess(0));
+  expect(journal.readEvents()).toMatchObject([
+    {
+      event: 'job-output',
+      of: 'the job',
+      output: `+ PGPASSWORD=… pg_dump\n${error}\n${error}\n0 errors`,
+      errors: [error],
+    },
+  ]);
 });
 
 test('a TypeScript drill separates pinned services only with `nodes`', async () => {

@@ -7,6 +7,7 @@ import { buildReport } from '../../src/pipeline/report/build.ts';
 import { renderFailure, renderIndex, renderReport } from '../../src/pipeline/report/html.ts';
 import { buildRun } from '../../src/pipeline/report/run.ts';
 import { catalogue } from './report/catalogue.ts';
+import { jobSample, LOST_ROWS } from './report/job.ts';
 import { rehearsedSamples } from './report/rehearsed.ts';
 import {
   continuousWritesSample,
@@ -70,6 +71,7 @@ export async function samplePages(): Promise<ReadonlyMap<string, string>> {
     ['a kind of failure', renderFailure(failure, '2026-11-23T02-15-07Z')],
     ['a drill that recovered', renderReport(buildReport(recoveredSample()))],
     ['a drill that did not recover', renderReport(buildReport(notRecoveredSample()))],
+    ['a drill whose backup job printed an error', renderReport(buildReport(jobSample(LOST_ROWS)))],
     ['a drill with a check that does not apply', renderReport(buildReport(storedSampleWith(NO_WEB_SERVER)))],
     ['a drill of a stored backup', renderReport(buildReport(countedSample()))],
     ['a run with one drill that lost rows', renderIndex(buildRun([buildReport(countedSample(9))]), 'run')],

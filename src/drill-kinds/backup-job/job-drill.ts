@@ -3,6 +3,7 @@ import { declare } from '../../drill/drill.ts';
 import type { JobPlan } from '../../drill/job-plan.ts';
 import type { CheckedNeed } from '../../drill/conditions.ts';
 import type { Drill } from '../../drill/plan.ts';
+import { pointToJobOutput } from '../../model/job-output.ts';
 import { describeConditions } from '../stored-backup/conditions.ts';
 import { describeExternalValues, readExternalValues } from '../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
@@ -48,7 +49,7 @@ export async function declareJobDrill(
     failure: 'loss of every node after the backup job',
     images: [...new Set([...job.images, ...conditions.images, ...orchestratorOf(read).images])],
     scope: scopeOf(written),
-    inOwnWords: (message) => conditions.inOwnWords(storage.reword(message, copy)),
+    inOwnWords: (message) => pointToJobOutput(conditions.inOwnWords(storage.reword(message, copy))),
 
     // Before any node starts.
     ofMachine: async () => storage.machineNeeds(await findMachineNeeds(read.drill, read.base, read.stacks)),

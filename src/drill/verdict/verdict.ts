@@ -193,12 +193,12 @@ function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generato
       );
 }
 
-/** Whether `judge` gave an unproven required check as its reason. */
-export const isDecidedByUnproven = ({
+/** Returns the unproven required check that `judge` gave as its reason, if it gave one. */
+export const findDecidingUnproven = ({
   checks,
   reason,
-}: Pick<VerdictFacts, 'checks'> & { readonly reason: string }): boolean =>
-  checks.some((check) => describeUnproven(check) === reason);
+}: Pick<VerdictFacts, 'checks'> & { readonly reason: string }): CheckResult | undefined =>
+  checks.find((check) => describeUnproven(check) === reason);
 
 const describeUnproven = ({ name, detail }: CheckResult): string =>
   `required check "${name}" is unproven: ${detail}`;

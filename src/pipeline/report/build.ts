@@ -42,6 +42,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
+  const outputs = selectFacts(events, 'job-output');
   const attachments = selectFacts(events, 'attachment');
   const sources = selectFacts(events, 'source');
   const newestFiles = selectFacts(events, 'newest-file');
@@ -94,7 +95,12 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
       },
     }),
     ...(plan?.job && {
-      job: { differences, pausedSeconds: measurePauses(events), ...(plan.isProject && { isProject: true }) },
+      job: {
+        differences,
+        pausedSeconds: measurePauses(events),
+        ...(plan.isProject && { isProject: true }),
+        ...(outputs.length > 0 && { outputs }),
+      },
     }),
     ...(runbooks.length > 0 && { runbooks }),
     baselineTiming: selectFacts(events, 'baseline-timing').at(-1) ?? null,

@@ -4,6 +4,7 @@ import { formatSeconds } from '../../support/clock.ts';
 import { statusOf } from './check-status.ts';
 import { renderXml } from './html.ts';
 import type { Report, Run } from './schema.ts';
+import { listJobErrors } from './view/drill/job-output-view.ts';
 
 /** Why a case did not pass. */
 interface Problem {
@@ -63,10 +64,17 @@ function judgeObjectives(report: Report): Problem | null {
   return open.length > 0 ? { kind: 'error', message: describe(open) } : null;
 }
 
-const judgeVerdict = ({ verdict, reason }: Report): Problem | null =>
-  verdict === 'recovered'
-    ? null
-    : { kind: verdict === 'not-recovered' ? 'failure' : 'error', message: `${verdict}: ${reason}` };
+function judgeVerdict(report: Report): Problem | null {
+  const { verdict, reason } = report;
+  if (verdict === 'recovered') return null;
+  return {
+    kind: verdict === 'not-recovered' ? 'failure' : 'error',
+    message: `${verdict}: ${reason}`,
+    detail: listJobErrors(report)
+      .flatMap(({ lead, errors }) => [`${lead}:`, ...errors])
+      .join('\n'),
+  };
+}
 
 function judgeCheck(check: Report['checks'][number]): Problem | null {
   const detail = check.differences.join('\n');

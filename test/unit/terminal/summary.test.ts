@@ -9,6 +9,9 @@ import { wholeOf } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { buildReport } from '../../../src/pipeline/report/build.ts';
 import { buildRun } from '../../../src/pipeline/report/run.ts';
+import { renderReport } from '../../../src/pipeline/report/html.ts';
+import type { DataFact } from '../../../src/model/data.ts';
+import { jobSample, LOST_ROWS } from '../../support/report/job.ts';
 import { recoveredSample } from '../../support/report/samples.ts';
 
 const PLAIN = createPalette({ isTTY: false } as NodeJS.WriteStream);
@@ -135,7 +138,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   ]);
 });
 
-test('prints the message of an unproven required check once, without the name of the check', () => {
+test('lists the message of an unproven required check without the name of the check', () => {
   const events = recoveredSample().map((event, index, all): JournalEvent =>
     event.event === 'check' && index === all.findIndex((one) => one.event === 'check')
       ? {
@@ -152,7 +155,7 @@ test('prints the message of an unproven required check once, without the name of
       : event,
   );
   const report = buildReport(events);
-  expect(formatDrill(report, PLAIN)[0]).toMatch(/: 1 required check is unproven/);
+  expect(formatDrill(report, PLAIN)[0]).toBe('inconclusive: total-loss: no dump (unproven check: "d")');
   expect(listsOf(report).slice(0, 3)).toEqual([
     '  unproven (neither passed nor failed):',
     '    - no dump',
@@ -657,3 +660,52 @@ test('says that the omitted unproven checks are not those that it lists', () => 
     '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
   );
 });
+
+const firstScreenOf = (report: Report): string => renderReport(report).split('</header>')[0] ?? '';
+
+test('the first sentence names the cause, however many checks fail or are unproven', () => {
+  const open = { result: 'unproven', required: true, kind: 'dump-loaded' } as const;
+  const unproven = buildReport(
+    jobSample(
+      { ...open, name: 'd', detail: advised('the server is unknown', 'Name it') },
+      { ...open, detail: 'no dump' },
+    ),
+  );
+  expect(formatDrill(unproven, PLAIN)[0]).toBe(
+    'inconclusive: total-loss: the server is unknown (unproven check: "d"). See below for 1 more unproven check',
+  );
+  expect(firstScreenOf(unproven)).toContain('<p class="reason">The server is unknown (');
+  expect(unproven.reason).toMatch(/^[^.]*the server is unknown/);
+
+  const { job: _, ...failed } = buildReport(jobSample(LOST_ROWS, LOST_ROWS));
+  expect(formatDrill(failed, PLAIN)[0]).toContain('3 rows are missing');
+});
+
+test.for<[Partial<DataFact>, string]>([
+  [{}, '(3 missing, 2 restored with differences, 1 more not compared)'],
+  [{ restored: 53, missing: 0, changed: 3, notCompared: 0 }, '(3 restored with differences)'],
+  [{ restored: 55, missing: 0, changed: 0, added: 2, notCompared: 0 }, '(2 added)'],
+  [
+    { missing: undefined, added: undefined, changed: undefined, notCompared: undefined },
+    '(3 fewer restored)',
+  ],
+])('says why the restored data differs from the fixtures: %j', ([counts, explanation]) => {
+  const report = buildReport(jobSample({ ...LOST_ROWS, data: { ...LOST_ROWS.data, ...counts } as DataFact }));
+  expect(formatDrill(report, PLAIN).join('\n')).toContain(`53 rows in the fixtures ${explanation}`);
+  expect(firstScreenOf(report)).toContain(`in the fixtures ${explanation}`);
+});
+
+test.for(['job', 'TypeScript'])(
+  'a %s drill shows the remark of passing checks once, as a warning',
+  (kind) => {
+    const remarked = { findings: [{ is: 'remark', text: 'the owner of 2 tables differs' }] } as const;
+    const { job, ...rest } = buildReport(jobSample(remarked, remarked));
+    const report = kind === 'job' ? { ...rest, job } : rest;
+    const terminal = formatDrill(report as Report, PLAIN).join('\n');
+    expect(terminal).toMatch(/^recovered: [^]*\n {2}warnings:\n {4}- the owner of 2 tables differs/);
+    const [first = '', details = ''] = renderReport(report as Report).split('</header>');
+    expect(first).toMatch(/Warnings<[^]*the owner of 2 tables differs/);
+    expect(first).not.toContain('Check whether production');
+    for (const text of [terminal, first, details]) expect(text.split('2 tables differs')).toHaveLength(2);
+  },
+);

@@ -65,6 +65,10 @@ async function runInSwarm(
     },
     { limit: LONGEST_WAIT, isExact: true },
   );
+  for (const task of failed ? [] : await engine.tasks.list({ service: [id] })) {
+    await readLog(swarm, task, output);
+    output.requireSuccess(0);
+  }
   await engine.services.remove(id);
   if (!failed) return;
   const [, exitCode] = /non-zero exit \((\d+)\)/.exec(failed.Status.Err ?? '') ?? [];

@@ -1,15 +1,22 @@
-// The output of a backup job, and the finding if it fails.
+// The output of a backup job: a fact of the report if it exits with code 0, and a finding if it fails.
 import { stripVTControlCharacters } from 'node:util';
 import type { ContainerProcess } from '../../../lab/engine/start-process.ts';
+import type { JobOutputFact } from '../../../model/job-output.ts';
 import { type DrillError, finding } from '../../../support/errors.ts';
 import { withoutAnySecret } from '../../../support/redaction/names.ts';
 import { redactAssignments, redactPasswords } from '../../../support/redaction/passwords.ts';
+import { reportFact } from '../../../support/trace.ts';
 
-/** In characters. An error shows less, so a secret that is truncated here is not shown. */
+/** In characters. A report shows less, so a secret that is truncated here is not shown. */
 const KEPT = 64_000;
-const LONGEST_REASON = 200;
-const COMPLAINT = /\b(?:error|fatal|failed|denied|refused|cannot|not found|no such)\b/i;
+const SHOWN = 16_000;
+const LONGEST_REASON = 300;
+const MOST_ERRORS = 5;
+const COMPLAINT =
+  /\b(?:error|fatal|failed|denied|refused|cannot|could not|unable to|not found|no such|not a TTY)\b/i;
 const INITIALISED = /already (?:exists|initialized)|encryption mode .*differs/i;
+
+const shorten = (line: string): string => line.trim().slice(0, LONGEST_REASON);
 
 /** Keeps the end of what the current process of a step has printed, also for a timeout. */
 export class JobOutput {
@@ -37,19 +44,36 @@ export class JobOutput {
     this.#printed = printed;
   }
 
-  /** @throws DrillError `backup-job-failed`, a finding */
+  /** Records the output for the report. @throws DrillError `backup-job-failed`, a finding */
   requireSuccess(exitCode: number): void {
     if (exitCode !== 0) throw this.failure(`exited with code ${exitCode}`);
+    // `pg_dump | gzip` exits with code 0 if only pg_dump fails.
+    const output = this.#redacted();
+    const errors = output
+      .split(/[\r\n]+/)
+      .filter((line) => COMPLAINT.test(line))
+      .map(shorten);
+    const fact: JobOutputFact = {
+      of: this.#title,
+      ...(this.#node !== undefined && { node: this.#node }),
+      output: output.length > SHOWN ? `…${output.slice(-SHOWN)}` : output,
+      errors: [...new Set(errors)].slice(0, MOST_ERRORS),
+    };
+    reportFact({ event: 'job-output', ...fact });
+  }
+
+  #redacted(): string {
+    // The first line of a truncated output may begin in the middle of a secret.
+    const whole = this.#printed.length < KEPT ? this.#printed : this.#printed.replace(/^.*[\r\n]/, '');
+    const printed = stripVTControlCharacters(`${whole.trimEnd()}\n${this.#running?.stderr() ?? ''}`);
+    return redactAssignments(redactPasswords(withoutAnySecret(printed))).trim();
   }
 
   /** @param what continues the title */
   failure(what: string, hint?: string): DrillError {
-    const printed = stripVTControlCharacters(`${this.#printed.trimEnd()}\n${this.#running?.stderr() ?? ''}`);
-    const output = redactAssignments(redactPasswords(withoutAnySecret(printed))).trim();
+    const output = this.#redacted();
     const lines = output.split(/[\r\n]+/);
-    const reason = (lines.findLast((line) => COMPLAINT.test(line)) ?? lines.at(-1) ?? '')
-      .trim()
-      .slice(0, LONGEST_REASON);
+    const reason = shorten(lines.findLast((line) => COMPLAINT.test(line)) ?? lines.at(-1) ?? '');
     const isInit = lines.some((line) => INITIALISED.test(line) && /repository/i.test(line));
     return finding(`${this.#title} ${what}${reason && `; it printed: ${reason}`}`, {
       code: 'backup-job-failed',

@@ -7,6 +7,7 @@ import type { CheckKind } from '../../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
 import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
+import { listSources } from './drill/backup-view.ts';
 import { reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 import { BACKUP_JOB, listDoubtRemedies, listRemedies, type Remedy, REPAIR } from './remedies.ts';
@@ -95,7 +96,8 @@ const LEFT_OPEN: Readonly<Partial<Record<CheckKind, string>>> = {
   'services-asked': '',
 };
 
-function adviseOnGreen({ checks, stored }: Report): string {
+function adviseOnGreen(report: Report): string {
+  const { checks, stored } = report;
   const open = checks.filter(isUnresolved);
   for (const check of open) {
     const { kind } = identifyCheck(check);
@@ -104,12 +106,15 @@ function adviseOnGreen({ checks, stored }: Report): string {
     const [text, advice] = [statementOf(detail), adviceOf(detail)];
     if (gap !== undefined) return `No check has failed, but ${gap}${text}${advice ? `. ${advice}` : ''}`;
   }
-  const first = adviseOnRemarks(checks.filter((one) => one.findings && !isOfKind(one, 'matches-production')));
+  const first = adviseOnRemarks(report);
   return `${first}${stored ? ' To run this drill every night, use `swarm-drill ci init`.' : ''}`;
 }
 
-function adviseOnRemarks(remarked: Report['checks']): string {
+function adviseOnRemarks(report: Report): string {
+  const remarked = report.checks.filter((one) => one.findings && !isOfKind(one, 'matches-production'));
   if (remarked.length === 0) return 'Nothing needs fixing.';
+  if (report.job || (!report.stored && listSources(report).length === 0))
+    return 'No check has failed. Decide whether a real recovery would need what the warnings describe.';
   return remarked.every((check) => isOfKind(check, 'files-survive'))
     ? 'No check has failed. Keep a current copy of each file in the warnings somewhere other than this machine.'
     : 'No check has failed. Check whether production has the problems that the warnings describe. If a warning is about missing files, run the drill with `--in-full <file>` to save some of their names.';

@@ -1,4 +1,5 @@
 // What to do about each failed check, and about each problem that a check could not attribute to the backup.
+import { pointToJobOutput } from '../../../model/job-output.ts';
 import { NOTHING_RESTORED } from '../../../model/nothing-restored.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
@@ -117,7 +118,8 @@ function adviseOnCheck(check: CheckResult, report: Report): string {
   if (kind === 'expectation') return adviseOnExpectation(report);
   if (reportsLostBackups(check)) return LOST_BACKUPS;
   if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;
-  return (kind && OF_FAILED[kind]) ?? REPAIR;
+  const advice = (kind && OF_FAILED[kind]) ?? REPAIR;
+  return report.job?.outputs ? pointToJobOutput(advice) : advice;
 }
 
 function adviseOnExpectation({ checks, runbooks, job }: Report): string {

@@ -9,6 +9,7 @@ import { buildAttachments } from './attachments-view.ts';
 import { buildAvailability } from './availability-view.ts';
 import { buildChanges } from './changes-view.ts';
 import { buildFindings } from './findings-view.ts';
+import { buildJobOutput } from './job-output-view.ts';
 import { buildFigures } from './objectives-view.ts';
 import { buildParts } from './parts-view.ts';
 import { buildRecovery } from './recovery-view.ts';
@@ -44,6 +45,7 @@ export function buildDrillView(report: Report) {
       changes: buildChanges(report),
     },
     job: job && { ...job, paused: job.pausedSeconds > 0 && formatTime(job.pausedSeconds) },
+    jobOutput: buildJobOutput(report),
     recovery: buildRecovery(report),
     rehearsals: (report.runbooks ?? []).map((runbook, index) => buildRehearsal(runbook, index + 1)),
     restore: buildRestore(report),

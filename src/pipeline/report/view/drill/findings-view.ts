@@ -32,7 +32,9 @@ export const listFindings = (checks: readonly CheckResult[]) =>
 
 /** Null if the drill has made none of these checks. */
 export function buildFindings({ checks }: Pick<Report, 'checks'>) {
-  const rows = listFindings(checks.filter((check) => !isAboutProduction(check)));
+  const all = listFindings(checks.filter((check) => !isAboutProduction(check)));
+  // Several checks may make the same remark.
+  const rows = [...new Map(all.map((one) => [one.is === 'remark' ? one.text : one, one])).values()];
   const passed = checks.filter((check) => isOfKind(check, ...OF_APPLICATION) && check.result === 'pass');
   if (rows.length === 0 && passed.length === 0) return null;
   return { rows, looked: passed.map(({ detail }) => `${capitalize(detail)}.`).join(' ') };

@@ -6,7 +6,9 @@ import type { CheckResult } from '../../../../model/check.ts';
 import { isOfKind } from '../../../../model/released-words.ts';
 import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
+import { capitalize } from '../format.ts';
 import { isAboutProduction } from './findings-view.ts';
+import { listJobErrors } from './job-output-view.ts';
 import { detailAfter, isNamedByUser, listDoubts, listFaults, listRemarks, type Problem } from './problems.ts';
 import { buildProduction } from './production-view.ts';
 import { refusalsOf } from './restore-view.ts';
@@ -36,6 +38,13 @@ export function listFailures(report: Report): Notice[] {
     });
 }
 
+export const listJobNotices = (report: Report): Notice[] =>
+  listJobErrors(report).flatMap(({ lead, errors }) =>
+    errors.map((error, index) => ({
+      text: `${index === 0 ? capitalize(lead) : 'It also printed'}: \`${error.replaceAll('`', "'")}\``,
+    })),
+  );
+
 function asQuestion(check: CheckResult): string {
   const { name, subject } = check;
   if (isNamedByUser(check)) return name;
@@ -51,9 +60,6 @@ function noticesOf(check: CheckResult): Notice[] {
   const lead = `${asQuestion(check)}: `;
   return [toNotice(isWarning ? { text: `${lead}see the warning` } : detailAfter(lead, check))];
 }
-
-const remarksOf = (check: CheckResult): Notice[] =>
-  listRemarks(check).map(({ text, advice }) => toNotice({ text, advice }));
 
 /** The required checks that keep the drill from a verdict. */
 export const listUnproven = ({ checks }: Report): Notice[] =>
@@ -77,7 +83,7 @@ export function listWarnings(report: Report): Notice[] {
         text,
         next: "Compare it with production: the earlier backups can't tell whether that is usual",
       })),
-    ...checks.flatMap(remarksOf),
+    ...listRemarks(checks).map(toNotice),
     ...(buildProduction(report)?.images ?? []).map(({ text, advice }) => ({ text, next: advice })),
   ];
 }

@@ -1,10 +1,12 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
-import { splitReason } from '../../../../drill/verdict/verdict.ts';
+import { findDecidingUnproven, splitReason } from '../../../../drill/verdict/verdict.ts';
 import { messageOf } from '../../../../model/check-messages.ts';
 import { type Message, statementOf } from '../../../../model/finding.ts';
 import { readStoredText } from '../../../../model/stored-text.ts';
 import type { CheckResult, FindingFact } from '../../../../model/check.ts';
 import { CHECK_RULES } from '../../../../model/check-kinds.ts';
+import { count } from '../../../../support/count.ts';
+import { isRequiredButUnproven } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 
 export interface Problem {
@@ -47,13 +49,21 @@ export function listFaults(check: CheckResult, report: Report): Problem[] {
 }
 
 /**
- * Returns the reason of a verdict without advice, for views that show the advice next to its finding.
+ * Returns the reason of a verdict without advice, for views that show the advice next to its finding. If a check is unproven, the cause
+ * comes before its name.
  * @param formatMore gets the number of further problems, such as "2 more problems"
  */
 export function briefReason(
-  { reason }: Pick<Report, 'reason'>,
+  { reason, checks }: Pick<Report, 'reason' | 'checks'>,
   formatMore = (more: string): string => ` (and ${more})`,
 ): string {
+  const unproven = findDecidingUnproven({ reason, checks });
+  if (unproven) {
+    const [cause = ''] = problemOf(unproven, unproven.detail).text.split('\n');
+    const others = checks.filter(isRequiredButUnproven).length - 1;
+    const rest = others > 0 ? formatMore(count(others, 'more unproven check')) : '';
+    return `${cause.replace(/[.:]$/, '')} (unproven check: "${unproven.name}")${rest}`;
+  }
   const { first, more } = splitReason(reason);
   return `${statementOf(readStoredText(first))}${more === undefined ? '' : formatMore(more)}`;
 }
@@ -61,7 +71,11 @@ export function briefReason(
 /** Returns the problems that an unproven check saw, but could not attribute to the backup. */
 export const listDoubts = (check: CheckResult): Problem[] => listProblems(check, 'doubt');
 
-export const listRemarks = (check: CheckResult): Problem[] => listProblems(check, 'remark');
+/** Several checks may make the same remark, which is listed once. */
+export function listRemarks(checks: readonly CheckResult[]): Problem[] {
+  const all = checks.flatMap((check) => listProblems(check, 'remark'));
+  return [...new Map(all.map(({ text, advice }) => [text, { text, advice }])).values()];
+}
 
 const listProblems = (check: CheckResult, weight: FindingFact['is']): Problem[] =>
   (check.findings ?? []).flatMap(({ is, text, accept }) =>

@@ -18,7 +18,14 @@ import {
 } from '../format.ts';
 import { describeOwnBackup, listSources } from './backup-view.ts';
 import { listData } from './data-view.ts';
-import { listFailures, listUnchecked, listUnproven, listWarnings, type Notice } from './notices-view.ts';
+import {
+  listFailures,
+  listJobNotices,
+  listUnchecked,
+  listUnproven,
+  listWarnings,
+  type Notice,
+} from './notices-view.ts';
 
 interface Fact {
   readonly label: string;
@@ -42,6 +49,7 @@ export function buildSummary(report: Report, level = 2) {
   const [first, rest] = [rows.slice(0, SHOWN.rows), rows.slice(SHOWN.rows)];
   const lists: readonly (readonly [heading: string, tone: string, Notice[]])[] = [
     ['Failures', 'bad', listFailures(report)],
+    ['Job errors', 'bad', listJobNotices(report)],
     ['Not proven', 'open', listUnproven(report)],
     ['Warnings', 'open', listWarnings(report)],
     ['Not checked', 'neutral', listUnchecked(report)],
