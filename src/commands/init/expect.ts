@@ -7,6 +7,7 @@ import {
   proposeQuestion,
   proposeCount,
 } from '../../pipeline/verify/expect/proposal.ts';
+import { matchProjects } from '../../pipeline/verify/production/projects.ts';
 import { fullPath, usersOf } from '../../project/mounts/lookup.ts';
 import { primariesOf } from '../../pipeline/locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../../pipeline/locate/search/sources.ts';
@@ -28,6 +29,9 @@ export function proposeExpectations(
   sources: Sources,
   choices: Choices,
 ): Entry[] {
+  // The manifest tells a deletion from a loss, and a fixed minimum can't.
+  const hasManifest = matchProjects([{ services: sources.recorded ?? [] }], [stack]).size > 0;
+  const floorOf = (count: number): number => (hasManifest ? 1 : mostOf(count));
   const byTool = stack.services.flatMap((service) => {
     const entry = restored.find(({ name }) => name === service.name || name === service.fullName);
     return entry && isForTool(entry.value as RestoreEntry) && isCountable(service)
@@ -35,7 +39,7 @@ export function proposeExpectations(
       : [];
   });
   const counts = byTool.map(({ service, entry: { number } }) =>
-    proposeCount(service, number === undefined ? undefined : mostOf(number)),
+    proposeCount(service, number === undefined && !hasManifest ? undefined : floorOf(number ?? 0)),
   );
   // Keys expire: nobody knows how many there have to be.
   const keys = stack.services
@@ -56,9 +60,11 @@ export function proposeExpectations(
   });
   const filesOf = filesOfRows(folders.flatMap(({ paths }) => paths));
   const dumps = servers.map((server) => ({ server, isOneOfSeveral, dump: dumpOf(server, sources, choices) }));
-  const rows = dumps.map((one) => askForRows(one, findMissedTable(one.dump?.tables ?? [], filesOf), choices));
+  const rows = dumps.map((one) =>
+    askForRows(one, findMissedTable(one.dump?.tables ?? [], filesOf), { choices, floorOf }),
+  );
   const named = new Set(dumps.flatMap(({ dump }) => dump?.tables ?? []).flatMap(filesOf));
-  const files = folders.flatMap(({ name, paths }): Entry[] => {
+  const files = (hasManifest ? [] : folders).flatMap(({ name, paths }): Entry[] => {
     const found = findMissedFiles(paths, named);
     return found ? [{ value: { files: `${name}/${found.pattern}`, 'at-least': mostOf(found.count) } }] : [];
   });
@@ -80,7 +86,11 @@ const whereToAsk = ({ server, isOneOfSeveral }: Loaded, database: string | undef
   ...(database !== undefined && !Object.values(server.environment).includes(database) && { database }),
 });
 
-function askForRows(loaded: Loaded, missed: CountedTable | undefined, choices: Choices): Entry {
+function askForRows(
+  loaded: Loaded,
+  missed: CountedTable | undefined,
+  { choices, floorOf }: { readonly choices: Choices; readonly floorOf: (count: number) => number },
+): Entry {
   const { tables = [] } = loaded.dump ?? {};
   const { value, todo } = choices.choose(
     {
@@ -100,7 +110,7 @@ function askForRows(loaded: Loaded, missed: CountedTable | undefined, choices: C
     value: {
       sql: `select count(*) from ${value}`,
       ...whereToAsk(loaded, database),
-      'at-least': mostOf(rows),
+      'at-least': floorOf(rows),
     },
     todo,
   };

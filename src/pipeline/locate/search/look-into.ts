@@ -15,6 +15,7 @@ import { isWithin } from '../../../project/mounts/project.ts';
 import { iterate } from '../../../support/backports/backports.ts';
 import { pickBackup } from './pick-backup.ts';
 import { type Files, findFolder, findPlace, type FoundFolder, theOnly } from './folders.ts';
+import { findRecordedServices } from './recorded-services.ts';
 import { findInstead } from './instead.ts';
 import { asEntryHasIt, findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
@@ -157,6 +158,7 @@ export async function lookInto(
         ? 'no archive has this name or contains such a directory'
         : `${last.name} has ${instead ?? 'no folder of that name'}`,
     instead: instead && `${last.name} has ${instead}`,
+    recorded: await findRecordedServices(ofAll, inTars, last),
     dumps: dumps.filter(({ isRoles }) => !isRoles).map(({ pattern }) => pattern),
     embedded: await findEmbedded(
       archives.some(({ path }) => inTars[0]?.file.path.startsWith(`${path}/`)) ? inTars : stored,

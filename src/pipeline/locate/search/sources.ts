@@ -2,6 +2,7 @@
 import type { FindBackups } from '../../../databases/find-backups.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { DataPlace } from '../../../project/mounts/data.ts';
+import type { ServiceRecord } from '../../verify/production/manifest/format.ts';
 import type { ReadDump } from './read-dump.ts';
 import type { Candidate, Candidates } from './candidates.ts';
 import type { EmbeddedFile } from './embedded.ts';
@@ -18,6 +19,8 @@ export interface Sources {
   readonly instead?: string | undefined;
   /** Where a volume of another stack is, if all of a node is backed up. */
   readonly ofAnother?: string;
+  /** The services of all projects in the backup's manifests. */
+  readonly recorded?: readonly ServiceRecord[];
   /** Paths of all dumps, with `*` for the date. */
   readonly dumps: readonly string[];
   /** Returns the only dump that fits, or the one that a person has chosen. */

@@ -10,7 +10,7 @@ import { describeWritten, found } from './wording/manifests.ts';
  * So a stack without a namesake matches the only other project that has the same services and images.
  */
 export function matchProjects(
-  manifests: readonly Manifest[],
+  manifests: readonly Pick<Manifest, 'services'>[],
   stacks: readonly StackFacts[],
 ): ReadonlyMap<string, StackFacts> {
   const projects = groupBy(
