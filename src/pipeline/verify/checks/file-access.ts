@@ -97,7 +97,7 @@ type Objection = Listed;
 
 /** Where one service writes and another one reads, it is enough that one can. @returns undefined if nothing could have been denied */
 async function judgePlace(
-  { session, targets }: RestoredStacks,
+  { session, targets, data }: RestoredStacks,
   source: string,
   uses: readonly Use[],
 ): Promise<Objection[] | undefined> {
@@ -108,12 +108,14 @@ async function judgePlace(
     })),
   );
   const subject = asWritten(source, session.stacks);
-  const denial = ({ service, user = [] }: Use, { owner }: VolumeFacts) => ({
-    subject,
-    service: service.name,
-    user: user.slice(0, 2).join(':'),
-    ...(owner.split(':')[0] !== user[0] && { owner }),
-  });
+  const target = targets.find((one) => one.kind === 'files' && one.source === source);
+  const { owners = {} } = data.entries.get(target?.name ?? '')?.counted.amounts ?? {};
+  const byFrequency = Object.keys(owners).sort((a, b) => (owners[b] ?? 0) - (owners[a] ?? 0));
+  const denial = ({ service, user = [] }: Use, facts: VolumeFacts) => {
+    // The top directory may belong to the service, and all files in it to root.
+    const owner = [...byFrequency, facts.owner].find((one) => one.split(':')[0] !== user[0]);
+    return { subject, service: service.name, user: user.slice(0, 2).join(':'), ...(owner && { owner }) };
+  };
   if (!seen.some(({ facts }) => facts?.entries)) return undefined;
   const [first] = seen;
   if (

@@ -8,12 +8,12 @@ interface Denial {
   readonly service: string;
   /** User and group: `1000:1000`. */
   readonly user: string;
-  /** Undefined if the user owns the files. */
+  /** Undefined if no other owner is known. After a runbook, only that of the top directory is. */
   readonly owner?: string | undefined;
 }
 
 const describeDenial = ({ subject, service, user, owner }: Denial, what: 'read' | 'write to'): string =>
-  `service ${service} runs as ${user}, and cannot ${what} any file or folder of ${subject}, ${owner === undefined ? 'because the restored permissions forbid it' : `which was restored with the owner ${owner}`}`;
+  `service ${service} runs as ${user}, and cannot ${what} any file or folder of ${subject}, ${owner === undefined ? 'because the restored owners or permissions forbid it' : `which was restored with the owner ${owner}`}`;
 
 export const found = defineFindings({
   'service-cannot-read-files': (denial: Denial) => describeDenial(denial, 'read'),
