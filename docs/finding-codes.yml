@@ -609,6 +609,20 @@ file-size-differs-from-production:
     text: "uploads/avatars/… is damaged: the size differs from production's, and the modification time is the same"
 file-times-not-kept:
   - text: this check needs the original modification times of the files, which the restore did not keep
+files-assumed-deleted:
+  - subject: uploads
+    params:
+      files: 3
+    text: "uploads: 3 missing files are assumed to have been deleted between the manifest and the backup; the next manifest decides"
+  - subject: uploads
+    params:
+      files: 1
+    text: "uploads: 1 missing file is assumed to have been deleted between the manifest and the backup; the next manifest decides"
+files-assumed-edited:
+  - subject: uploads
+    params:
+      files: 2
+    text: "uploads: 2 smaller files are assumed to have been edited between the manifest and the backup; the next manifest decides"
 files-became-smaller:
   - subject: uploads
     params:
@@ -621,11 +635,11 @@ files-changed-after-manifest:
   - subject: uploads
     params:
       files: 3
-    text: "uploads: 3 files were created or deleted between the manifest and the backup; that is not counted as a loss"
+    text: "uploads: 3 files were created or renamed between the manifest and the backup; that is not counted as a loss"
   - subject: uploads
     params:
       files: 1
-    text: "uploads: 1 file was created or deleted between the manifest and the backup; that is not counted as a loss"
+    text: "uploads: 1 file was created or renamed between the manifest and the backup; that is not counted as a loss"
 files-damaged:
   - subject: uploads
     params:
@@ -1267,6 +1281,11 @@ own-tests-timed-out:
       timeoutSeconds: 600
       output: []
     text: your test suite (`tests` in the drill file) timed out after 10 min
+owners-differ-from-production:
+  - subject: uploads
+    params:
+      files: 420
+    text: "uploads: 420 files and directories have another owner or mode than in production; production's owner has lost no access"
 page-links-failing:
   - subject: web
     params:
@@ -1333,6 +1352,36 @@ port-not-listening:
     params:
       port: 80
     text: nothing listens on web:80
+production-access-lost:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+      original:
+        - 33
+        - 33
+        - 420
+      restored:
+        - 0
+        - 0
+        - 420
+    text: "420 files and directories in uploads/avatars have lost their owner: for example, production had owner 33:33, and the backup has 0:0"
+    advice: "Make the backup job keep owners and permissions: run it as root, with `cp -a`, `rsync -a --numeric-ids` or `tar`. If the service corrects them when it starts, run the suggested `accept` command"
+  - subject: uploads
+    params:
+      path: uploads/avatars/…
+      files: 1
+      original:
+        - 33
+        - 33
+        - 493
+      restored:
+        - 33
+        - 33
+        - 420
+    text: "uploads/avatars/… has lost its permissions: production had mode 755, and the backup has 644"
+    advice: "Make the backup job keep owners and permissions: run it as root, with `cp -a`, `rsync -a --numeric-ids` or `tar`. If the service corrects them when it starts, run the suggested `accept` command"
 production-data-not-restored:
   - subject: cache
     text: "the data of cache is missing: production had it, and the drill does not restore it"
@@ -1379,6 +1428,20 @@ production-files-missing:
       path: uploads/avatars/…
       files: 1
     text: "uploads/avatars/… is missing: production had it"
+production-files-zeroed:
+  - subject: uploads
+    params:
+      path: uploads/credentials.json
+      files: 1
+    text: "uploads/credentials.json is filled with null bytes: production had data there"
+    advice: Keep the older backups, and check the disk and the program that the backup job copies with
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: "420 files (8.4 MB) in uploads/avatars are filled with null bytes: production had data there"
+    advice: Keep the older backups, and check the disk and the program that the backup job copies with
 production-mount-empty:
   - text: production had no file in it
 production-mount-not-defined:
@@ -1416,6 +1479,34 @@ production-secret-file-missing:
     params:
       path: uploads/signing.key
     text: "the key or secret file uploads/signing.key is missing: production had it"
+production-symlinks-missing:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: "420 symlinks in uploads/avatars are missing: production had them"
+    advice: Make the backup job copy symlinks as symlinks, for example with `cp -a`, `rsync -a`, `zip -y`, or `tar` without `-h`
+  - subject: uploads
+    params:
+      path: uploads/avatars/…
+      files: 1
+    text: "the symlink uploads/avatars/… is missing: production had it"
+    advice: Make the backup job copy symlinks as symlinks, for example with `cp -a`, `rsync -a`, `zip -y`, or `tar` without `-h`
+production-symlinks-replaced:
+  - subject: uploads
+    params:
+      path: uploads/avatars
+      files: 420
+      bytes: 8400000
+    text: 420 symlinks in uploads/avatars are replaced by files or directories in the backup
+    advice: Make the backup job copy symlinks as symlinks, for example with `cp -a`, `rsync -a`, `zip -y`, or `tar` without `-h`
+  - subject: uploads
+    params:
+      path: uploads/avatars/…
+      files: 1
+    text: the symlink uploads/avatars/… is replaced by a file or directory in the backup
+    advice: Make the backup job copy symlinks as symlinks, for example with `cp -a`, `rsync -a`, `zip -y`, or `tar` without `-h`
 production-table-missing:
   - subject: db
     params:
@@ -1766,6 +1857,13 @@ runbook-waits-for-input:
     text: "restore.sh, line 12: `./confirm.sh` waits for input: add the answer to the list `runbook.answers` in the drill file"
 runbook-works-on-second-run:
   - text: the drill ran the runbook a second time, and then no line failed, so the runbook probably has to wait for something before this line
+secret-files-may-be-zeroed:
+  - subject: uploads
+    params:
+      path: uploads/credentials.json
+      files: 1
+    text: uploads/credentials.json is filled with null bytes, and a manifest of version 0.3.0 does not say whether production had data there
+    advice: Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command
 service-cannot-read-files:
   - subject: uploads
     params:
@@ -1777,7 +1875,7 @@ service-cannot-read-files:
     params:
       service: web
       user: 1000:1000
-    text: service web runs as 1000:1000, and cannot read any file or folder of uploads, because the restored permissions forbid it
+    text: service web runs as 1000:1000, and cannot read any file or folder of uploads, because the restored owners or permissions forbid it
 service-cannot-write-files:
   - subject: uploads
     params:
@@ -1913,6 +2011,11 @@ symlink-data-not-restored:
       symlinks: 2
     text: uploads has 2 symlinks to data outside the restored directory, and that data was not restored
     advice: To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data
+symlinks-not-compared:
+  - subject: uploads
+    params:
+      files: 4
+    text: "uploads: 4 symlinks are not compared with production: a restore from a bucket or another remote directory has no symlinks"
 table-corrupt:
   - subject: db
     params:

@@ -20,7 +20,7 @@ export interface Figures {
 }
 
 /** The rule was written with seeds below this one, and is measured with those from here on. */
-export const HELD_OUT = 20_000;
+export const HELD_OUT = 30_000;
 
 const LOSSES = 100;
 

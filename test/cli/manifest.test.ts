@@ -27,7 +27,7 @@ test("without an engine, it exits with code 0, and leaves only a header in place
   expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
   expect(stderr).toContain('warning: no complete manifest was written');
   const content = gunzipSync(await readFile(join(directory, name))).toString();
-  expect(JSON.parse(content)).toMatchObject([{ 'swarm-drill-manifest': 1 }]);
+  expect(JSON.parse(content)).toMatchObject([{ 'swarm-drill-manifest': 2 }]);
   expect((await stat(join(directory, name))).mode & 0o777).toBe(0o600);
   expect(await readdir(directory)).toEqual([name, active]);
 });

@@ -14,6 +14,8 @@ const HELPERS = 'docker ps --all --quiet --filter label=swarm-drill.manifest';
 const STATE = `${INVENTORY}
 find ${UPLOADS} /srv/{shop,archive,tiny} -printf '%p %s %T@ %C@\\n'; ${PSQL} -c 'select sum(id) from orders'`;
 const TIME = 1_700_000_000;
+const OF_ROOT = [0, 0, 0o644];
+const OF_WEB = [33, 0, 0o644];
 const NOTES = [{ name: 'notes', rows: 2 }];
 
 const mountAt = ({ mounts }: Manifest, path: string) =>
@@ -74,22 +76,30 @@ describe('swarm-drill manifest', needs('root', 'busybox', 'sqlite3'), () => {
       ],
     ]);
     expect(await filesAt(manifest, '/uploads')).toEqual([
-      ['.env', 5, TIME],
-      ['latin\uFFFD', 2, TIME],
-      ['line\nbreak', 2, TIME],
-      ['login', 6, TIME],
-      ['private/1.jpg', 8, TIME],
-      ['private/state', 8192, TIME],
-      ['signing.key', 6, TIME],
+      ['.env', 5, TIME, OF_WEB],
+      ['latin\uFFFD', 2, TIME, OF_WEB],
+      ['line\nbreak', 2, TIME, OF_WEB],
+      ['link', 4, TIME, 'symlink'],
+      ['login', 6, TIME, OF_WEB],
+      ['private/1.jpg', 8, TIME, OF_WEB],
+      ['private/state', 8192, TIME, OF_WEB],
+      ['signing.key', 6, TIME, OF_WEB],
     ]);
-    expect(await filesAt(manifest, '/motd')).toEqual([['', 6, TIME]]);
-    expect(await filesAt(manifest, '/part')).toEqual([['part.txt', 5, TIME]]);
-    expect(await filesAt(manifest, '/archive')).toEqual([['2020.txt', 4, TIME]]);
-    expect(await filesAt(manifest, '/dumps')).toEqual([['shop.sql', 5, TIME]]);
+    expect(await filesAt(manifest, '/motd')).toEqual([['', 6, TIME, OF_ROOT]]);
+    expect(await filesAt(manifest, '/part')).toEqual([['part.txt', 5, TIME, OF_ROOT]]);
+    expect(await filesAt(manifest, '/archive')).toEqual([['2020.txt', 4, TIME, OF_ROOT]]);
+    expect(await filesAt(manifest, '/dumps')).toEqual([['shop.sql', 5, TIME, OF_ROOT]]);
     expect(Object.fromEntries(mountAt(manifest, '/uploads').hashes)).toEqual({
       'line\nbreak': createHash('sha256').update('a\n').digest('hex'),
       'private/1.jpg': createHash('sha256').update('picture\n').digest('hex'),
+      link: createHash('sha256').update('/etc\n').digest('hex'),
     });
+    expect(mountAt(manifest, '/uploads').nonZero?.toSorted()).toEqual([
+      '.env',
+      'login',
+      'private/state',
+      'signing.key',
+    ]);
     expect(mountAt(manifest, '/var/lib/postgresql/data').hashes).toEqual([]);
     expect(manifest.sqlite).toMatchObject([{ mount: 'shop_uploads', path: 'private/state', tables: NOTES }]);
     expect(manifest.servers[0]?.databases.find(({ name }) => name === 'shop')?.tables).toMatchObject([
@@ -103,10 +113,13 @@ describe('swarm-drill manifest', needs('root', 'busybox', 'sqlite3'), () => {
     await machine.ann.ok(`${RECORD} tiny --strict`);
     const manifest = await recorded();
     expect(await filesAt(manifest, '/data')).toEqual([
-      ['state', 8192, TIME],
-      ['sub/one', 4, TIME],
-      ['two', 4, TIME],
+      ['link', 3, TIME, 'symlink'],
+      ['state', 8192, TIME, OF_ROOT],
+      ['sub/one', 4, TIME, OF_WEB],
+      ['two', 4, TIME, OF_WEB],
+      ['unused.key', 9, TIME, OF_ROOT],
     ]);
+    expect(mountAt(manifest, '/data').nonZero?.toSorted()).toEqual(['state', 'sub/one', 'two']);
     expect(manifest.sqlite).toMatchObject([{ path: 'state', tables: NOTES }]);
     expect(await machine.root.ok(HELPERS)).toBe('');
   });
@@ -115,7 +128,7 @@ describe('swarm-drill manifest', needs('root', 'busybox', 'sqlite3'), () => {
     expect(await machine.root.ok(`${RECORD} tiny shpo --no-hashes`)).toContain(
       'web-1 has no container of a project or stack named shpo',
     );
-    expect((await recorded()).mounts).toMatchObject([{ files: 3, hashes: [] }]);
+    expect((await recorded()).mounts).toMatchObject([{ files: 4, hashes: [] }]);
   });
 
   test.for(['root', 'ann'] as const)(

@@ -86,6 +86,7 @@ async function record(options: RecordOptions, signal: AbortSignal): Promise<Summ
     dockerRoot: info.DockerRootDir,
     budget: { counting: options.countTimeout, allowsUntested: options.countUntested ?? false, signal },
     hashes: options.hashes,
+    owners: !info.SecurityOptions?.some((one) => /\bname=(?:rootless|userns)\b/.test(one)),
     isOutput: outputMatcher(output),
   });
   const header = { ...start, node: info.Name, ...nodes };

@@ -1,6 +1,12 @@
 // A real DokuWiki, backed up with tar. It has no database.
 import { DOKUWIKI } from '../dokuwiki/dokuwiki.ts';
-import { missingDirectory, missingPath, outdatedFiles, undeclaredVolume } from './support/findings.ts';
+import {
+  lostOwners,
+  missingDirectory,
+  missingPath,
+  outdatedFiles,
+  undeclaredVolume,
+} from './support/findings.ts';
 import { testWithManifest } from './support/suite.ts';
 
 testWithManifest({
@@ -21,6 +27,7 @@ testWithManifest({
       finding: missingPath('storage/data/…'),
       path: '_htcookiesalt',
     },
+    'a copy without owners': { job: ['without_owners'], finding: lostOwners('storage') },
     'an undeclared volume': {
       job: ['undeclared_volume', 'dokuwiki', '/storage', 'data/media'],
       finding: undeclaredVolume('dokuwiki_moved'),

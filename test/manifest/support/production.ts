@@ -53,7 +53,7 @@ docker compose run -T --volume one-off:/one-off stopped /busybox true
 docker create --volume loose:/loose busybox true
 cd ${UPLOADS}; mkdir -m 700 private; echo picture >private/1.jpg; echo a >$'line\nbreak'; echo b >$'latin\xe9'
 echo tulip >login; echo tulip >signing.key; echo DB=x >.env; cp /mnt/notes private/state; ln -s /etc link; chown -R 33 .
-cd /srv/tiny; echo one >sub/one; ln sub/one two; cp /mnt/notes state
+cd /srv/tiny; echo one >sub/one; ln sub/one two; chown 33 two; cp /mnt/notes state; ln -s two link; head -c 9 /dev/zero >unused.key
 docker compose --project-name tiny --file /mnt/tiny.yml up --detach
 find ${UPLOADS} /srv/{shop,archive,dumps,tiny} ${VOLUMES}/shared -exec touch --no-dereference --date @1700000000 {} +`;
 

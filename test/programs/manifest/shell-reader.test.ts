@@ -1,6 +1,6 @@
 // The scripts that read a mount, with GNU's programs and with BusyBox.
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
@@ -33,17 +33,19 @@ describe.for(['GNU', 'BusyBox'])('with %s', needs('busybox'), (programs) => {
     return { reader, list, change };
   }
 
-  test('lists any name, and skips symlinks, pipes and the pruned directory', async () => {
+  test('lists any name with its owner and mode, follows no symlink, and skips pipes and the pruned directory', async () => {
     const { list } = await mountWith(
-      String.raw`mkdir d 'x[1]'; touch -- $'d/\n' '$(id) ' -rf ü 'x[1]/layer'; ln -s d link; mkfifo pipe`,
+      String.raw`umask 027; chmod 700 .; mkdir d 'x[1]'; touch -- $'d/\n' '$(id) ' -rf ü 'x[1]/layer'; chmod 4750 ü; ln -s d link; mkfifo pipe`,
     );
+    const { uid, gid } = userInfo();
     expect(await list('x[1]')).toEqual([
-      ['$(id) ', 0, 1000],
-      ['', null, 1000],
-      ['-rf', 0, 1000],
-      ['d', null, 1000],
-      ['d/\n', 0, 1000],
-      ['ü', 0, 1000],
+      ['$(id) ', 0, 1000, [uid, gid, 0o640]],
+      ['', null, 1000, [uid, gid, 0o700]],
+      ['-rf', 0, 1000, [uid, gid, 0o640]],
+      ['d', null, 1000, [uid, gid, 0o750]],
+      ['d/\n', 0, 1000, [uid, gid, 0o640]],
+      ['link', 1, 1000, 'symlink'],
+      ['ü', 0, 1000, [uid, gid, 0o4750]],
     ]);
   });
 
@@ -75,6 +77,7 @@ describe.for(['GNU', 'BusyBox'])('with %s', needs('busybox'), (programs) => {
     const { reader } = await mountWith('echo text >file; ln -s file link; mkfifo pipe');
     expect(await text(reader.read('file'))).toBe('text\n');
     expect(await reader.stat('file')).toMatchObject({ bytes: 5 });
+    expect(await reader.findNonZero(['file', 'link', 'pipe', 'missing'])).toEqual(['file']);
     for (const path of ['link', 'pipe', 'missing']) {
       expect(await reader.stat(path)).toBeUndefined();
       await expect(text(reader.read(path))).rejects.toThrow('reading failed');

@@ -1,5 +1,4 @@
-// Decides by its path whether a file may be hashed. The reader also looks at its content.
-import { posix } from 'node:path';
+// Decides by its path whether a file is secret, and whether it may be hashed. The reader also looks at its content.
 import { SQLITE_LOG } from '../../../pipeline/verify/production/manifest/format.ts';
 import { isSecretFile } from '../../../pipeline/verify/production/manifest/secret-files.ts';
 import { isServerData } from '../databases/servers.ts';
@@ -8,23 +7,35 @@ import { type LiveMount, pathBelow } from '../mounts.ts';
 
 const ENV_FILES_LABEL = 'com.docker.compose.project.environment_file';
 
-/** @param containers all of them: the secrets or the data directory of one may be in the bind mount of another */
+/** @param containers all of them: the secrets of one may be in the bind mount of another */
+export function secretIn(mount: LiveMount, containers: readonly LiveContainer[]): (path: string) => boolean {
+  const isNamed = isBelowAny([
+    ...containers.flatMap(secretsOnHost).map((path) => pathBelow(mount.hostPath, path)),
+    ...mount.uses.flatMap((use) => secretsInside(use.container).map((path) => pathBelow(use.path, path))),
+  ]);
+  const roots = [mount.hostPath, ...mount.uses.map(({ path }) => path)];
+  const isSecretDirectory = roots.some((root) => isSecretFile(`${root}/`));
+  return (path) =>
+    isSecretDirectory || isNamed(path) || (path === '' ? roots.some(isSecretFile) : isSecretFile(path));
+}
+
+/** @param containers all of them: the data directory of one may be in the bind mount of another */
 export function hashableIn(
   mount: LiveMount,
   containers: readonly LiveContainer[],
 ): (path: string) => boolean {
-  const excluded = [
-    ...containers.flatMap(secretsOnHost).map((path) => pathBelow(mount.hostPath, path)),
-    ...containers.flatMap(serverDataOnHost).map((path) => pathBelow(mount.hostPath, path)),
-    ...mount.uses.flatMap((use) => secretsInside(use.container).map((path) => pathBelow(use.path, path))),
-  ].filter((path) => path !== undefined);
-  const roots = [mount.hostPath, ...mount.uses.map(({ path }) => path)];
+  const isSecret = secretIn(mount, containers);
+  const isOfServer = isBelowAny(
+    containers.flatMap(serverDataOnHost).map((path) => pathBelow(mount.hostPath, path)),
+  );
   return (path) =>
     // A name that is not UTF-8 can't be opened again.
-    !path.includes('\uFFFD') &&
-    !SQLITE_LOG.test(path) &&
-    !excluded.some((one) => one === '' || pathBelow(one, path) !== undefined) &&
-    !roots.some((root) => isSecretFile(posix.join(root, path)));
+    !path.includes('\uFFFD') && !SQLITE_LOG.test(path) && !isOfServer(path) && !isSecret(path);
+}
+
+function isBelowAny(paths: readonly (string | undefined)[]): (path: string) => boolean {
+  const inMount = paths.filter((path) => path !== undefined);
+  return (path) => inMount.some((one) => one === '' || pathBelow(one, path) !== undefined);
 }
 
 /** Compose mounts each of a service's `secrets` from the host. */

@@ -1,6 +1,6 @@
-// Picks from a streamed listing, in bounded memory, the files to hash and the files that may be SQLite databases.
+// Picks from a streamed listing, in bounded memory, the files to hash, the secret files, and the files that may be SQLite databases.
 import { embeddedDatabaseAt } from '../../../databases/recognise.ts';
-import type { FileEntry } from '../../../pipeline/verify/production/manifest/format.ts';
+import { type FileEntry, SYMLINK } from '../../../pipeline/verify/production/manifest/format.ts';
 
 /** Keeps the files with the lowest ranks. */
 class Lowest {
@@ -13,10 +13,10 @@ class Lowest {
     this.#size = size;
   }
 
-  add(rank: number, [path, bytes, mtime]: FileEntry): void {
+  add(rank: number, [path, ...rest]: FileEntry): void {
     if (rank >= this.cutoff) return;
     // A substring would keep its whole chunk of the listing in memory.
-    this.#kept.push({ rank, file: [Buffer.from(path).toString(), bytes, mtime] });
+    this.#kept.push({ rank, file: [Buffer.from(path).toString(), ...rest] });
     if (this.#kept.length >= 2 * this.#size) this.#trim();
   }
 
@@ -67,6 +67,20 @@ function shuffle(path: string, seed: number): number {
   return Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) >>> 0;
 }
 
+const MOST_SECRETS = 200;
+
+/** Among too many, the least nested ones win: the others are mostly uploads with such a word in their names. */
+export function secretSample(isSecret: (path: string) => boolean): Sample {
+  const lowest = new Lowest(MOST_SECRETS);
+  return {
+    offer(file) {
+      const [path, bytes, , access] = file;
+      if (bytes && access !== SYMLINK && isSecret(path)) lowest.add(path.split('/').length, file);
+    },
+    files: () => lowest.files(),
+  };
+}
+
 const SMALLEST_PAGE = 512;
 const MOST_CANDIDATES = 5000;
 const DEEPER_THAN_ANY = 4096;
@@ -76,8 +90,8 @@ export function sqliteCandidates(): Sample {
   const lowest = new Lowest(MOST_CANDIDATES);
   return {
     offer(file) {
-      const [path, bytes] = file;
-      if (bytes && bytes % SMALLEST_PAGE === 0)
+      const [path, bytes, , access] = file;
+      if (bytes && bytes % SMALLEST_PAGE === 0 && access !== SYMLINK)
         lowest.add(path.split('/').length + (embeddedDatabaseAt(path) ? 0 : DEEPER_THAN_ANY), file);
     },
     files: () => lowest.files(),

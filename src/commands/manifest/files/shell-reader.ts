@@ -2,8 +2,8 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { StringDecoder } from 'node:string_decoder';
-import type { FileEntry } from '../../../pipeline/verify/production/manifest/format.ts';
-import { type MountReader, SQLITE_MAGIC } from './reader.ts';
+import { type FileEntry, SYMLINK } from '../../../pipeline/verify/production/manifest/format.ts';
+import { HEAD_BYTES, type MountReader, SQLITE_MAGIC } from './reader.ts';
 import { ScriptError, type Shell } from './shell.ts';
 
 /** Exits with code 1 if a program for the scripts below is missing. */
@@ -16,13 +16,13 @@ const END = '//\n';
 /** Without `TZ`, GNU find checks /etc/localtime for each file, which triples its time. */
 const LIST = String.raw`export TZ=UTC0
 stat -L "$1" >/dev/null || exit 2
-if [ -f "$1" ]; then exec stat -L -c 'f %s %Y .//' "$1"; fi
+if [ -f "$1" ]; then exec stat -L -c 'f %u %g %a %s %Y .//' "$1"; fi
 [ -d "$1" ] || exit 0
 cd "$1" || exit 2
 if [ -n "$2" ]; then set -- -path "./$2" -prune -o; else set --; fi
-set -- . "$@" '(' -type f -o -type d ')'
-if find . -maxdepth 0 -printf '' 2>/dev/null; then exec find "$@" -printf '%y %s %Ts %p//\n'; fi
-exec find "$@" -exec stat -c '%A %s %Y %n//' {} +`;
+set -- . "$@" '(' -type f -o -type d -o -type l ')'
+if find . -maxdepth 0 -printf '' 2>/dev/null; then exec find "$@" -printf '%y %U %G %m %s %Ts %p//\n'; fi
+exec find "$@" -exec stat -c '%A %u %g %a %s %Y %n//' {} +`;
 
 /** The mount itself may be a symlink on the host. A file inside it must not lead out of it. */
 const IS_REGULAR = '[ -f "$2" ] && { [ "$1" = "$2" ] || [ ! -L "$2" ]; }';
@@ -40,11 +40,20 @@ const NEVER_HASHED = String.raw`^${SQLITE_MAGIC}|PRIVATE KEY|^(export )?[a-z_][a
 /** A file from the current second could change again and keep its time. */
 const HASH = String.raw`now=$(date +%s)
 same() { [ "$(stat -c '%s %Y' "$1")" = "$2 $3" ]; }
+digest() {
+  if [ -L "$1" ]; then readlink "$1" >/dev/null 2>&1 && readlink "$1" | sha256sum
+  else ! head -c ${HEAD_BYTES} "$1" | grep -qiE '${NEVER_HASHED}' && sha256sum <"$1"; fi
+}
 while [ $# -gt 0 ]; do
-  if [ "$3" -lt "$now" ] && same "$@" && ! head -c 65536 "$1" | grep -qiE '${NEVER_HASHED}' &&
-    sum=$(sha256sum <"$1") && same "$@"; then printf '%.64s%s\0' "$sum" "$1"; fi
+  if [ "$3" -lt "$now" ] && same "$@" && sum=$(digest "$1") && same "$@"; then printf '%.64s%s\0' "$sum" "$1"; fi
   shift 3
 done`;
+
+/** A shell drops the null bytes of a command's output. The dot keeps it from dropping newlines, too. */
+const FIND_NON_ZERO = String.raw`for file; do
+  [ -f "$file" ] && [ ! -L "$file" ] || continue
+  case $(head -c ${HEAD_BYTES} "$file"; echo .) in ?*.) printf '%s\0' "$file"; esac
+done 2>/dev/null`;
 
 /** @param root the mount's absolute path, as the shell sees it */
 export function shellReader(source: string, shell: Shell, root: string): MountReader {
@@ -64,6 +73,7 @@ export function shellReader(source: string, shell: Shell, root: string): MountRe
     },
     read: (path) => Readable.from(shell(READ, [root, absolute(path)]), { objectMode: false }),
     findSqlite: async (paths) => (await inBatches(FIND_SQLITE, 100, paths.map(absolute))).map(relative),
+    findNonZero: async (paths) => (await inBatches(FIND_NON_ZERO, 100, paths.map(absolute))).map(relative),
     async hash(files) {
       const words = files.flatMap(([path, bytes, mtime]) => [absolute(path), String(bytes), String(mtime)]);
       // Six of the longest paths fit into BusyBox's command line, so `xargs` never splits the words of a file.
@@ -87,14 +97,15 @@ async function* parseListing(output: AsyncIterable<Buffer>): AsyncIterable<FileE
   }
 }
 
-/** Parses `f 1024 1767225600 ./a/b`. */
+const ENTRY = /^(.)\S* (\d+) (\d+) (\d+) (\d+) (\S+) \.\/?/;
+
+/** Parses `f 33 33 644 1024 1767225600 ./a/b`. */
 function parseEntry(line: string): FileEntry {
-  const size = line.indexOf(' ') + 1;
-  const time = line.indexOf(' ', size) + 1;
-  const path = line.indexOf(' ', time) + 1;
+  const [start = '', type, uid, gid, mode = '', bytes, mtime] = ENTRY.exec(line) ?? [];
   return [
-    line.slice(path + './'.length),
-    line.startsWith('d') ? null : Number(line.slice(size, time - 1)),
-    Number(line.slice(time, path - 1)),
+    line.slice(start.length),
+    type === 'd' ? null : Number(bytes),
+    Number(mtime),
+    type === 'l' ? SYMLINK : [Number(uid), Number(gid), Number.parseInt(mode, 8)],
   ];
 }

@@ -151,7 +151,7 @@ export async function isAsInProduction(restored: RestoredStacks, name: string): 
   const { findings } = judgeDatabases(databases, {}, { settle: (finding) => finding });
   return (
     files.length + databases.length > 0 &&
-    files.every(({ differences }) => differences.length === 0) &&
+    files.every(({ differences }) => differences.every(({ cause }) => cause === 'access')) &&
     findings.every(({ is }) => is === 'remark')
   );
 }

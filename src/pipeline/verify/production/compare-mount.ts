@@ -1,6 +1,7 @@
 // Compares one volume or bind mount of production with its restored counterpart.
 import { posix } from 'node:path';
-import type { Volume } from '../../../lab/containers/volume.ts';
+import { outputOrThrow } from '../../../lab/containers/sidecar.ts';
+import { runAsRoot, type Volume } from '../../../lab/containers/volume.ts';
 import { SQLITE_LOG } from './manifest/format.ts';
 import { isNamedAsManifest } from '../../../sources/manifest-name.ts';
 import type { listMounts } from '../application/folders.ts';
@@ -8,9 +9,10 @@ import type { Session } from '../../deploy/session.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { type ComparedFiles, compareFiles } from './compare-files.ts';
-import { compareHashes } from './compare-hashes.ts';
+import { compareContents, type RunOnMount } from './compare-contents.ts';
+import type { RestoredFile } from './file-index.ts';
 import type { MatchedMount } from './mounts.ts';
-import { copiedAtOf, listRestored, type RestoreRun } from './restored-files.ts';
+import { copiedAtOf, lacksSymlinkIn, listRestored, type RestoreRun } from './restored-files.ts';
 
 export interface ComparedMount extends MatchedMount, ComparedFiles {
   readonly hashed: number;
@@ -28,8 +30,23 @@ export async function compareMount(
   matched: MatchedMount,
   { session, mounts, targets, rpo, ...run }: Lab,
 ): Promise<ComparedMount> {
-  const { manifest, mount } = matched;
   const volume = await findVolume(matched, { session, mounts });
+  const files = await listRestored(matched, volume, run);
+  return compareRestored(matched, { files, run: volume && runOn(volume), targets, rpo });
+}
+
+interface Restored extends Pick<Lab, 'targets' | 'rpo'> {
+  readonly files: Iterable<RestoredFile>;
+  /** Undefined if no restored service mounts it. */
+  readonly run: RunOnMount | undefined;
+}
+
+/** The part that needs no lab. */
+export async function compareRestored(
+  matched: MatchedMount,
+  { files: restored, run, targets, rpo }: Restored,
+): Promise<ComparedMount> {
+  const { manifest, mount } = matched;
   const files = await compareFiles(
     {
       entries: () => manifest.entries(mount),
@@ -37,13 +54,22 @@ export async function compareMount(
       copiedAt: copiedAtOf(matched),
       rpo,
       hashes: new Map(mount.hashes as Iterable<[string, string]>),
+      nonZero: mount.nonZero && new Set(mount.nonZero),
       isIgnored: ignoredIn(matched, targets),
+      lacksSymlink: lacksSymlinkIn(matched),
     },
-    await listRestored(matched, volume, run),
+    restored,
   );
-  const { hashed, differences } = await compareHashes(volume, files.sample);
+  const { hashed, differences } = await compareContents(run, files.sample);
   return { ...matched, ...files, hashed, differences: [...files.differences, ...differences] };
 }
+
+const runOn =
+  (volume: Volume): RunOnMount =>
+  async (script, input) => {
+    const ended = await runAsRoot(volume, '/volume:ro', ['python3', '-c', script, '/volume'], { input });
+    return outputOrThrow('python3', volume.node, 'volume-unreadable', ended);
+  };
 
 /** Returns what the restored services have mounted at the same path. */
 async function findVolume(

@@ -4,13 +4,29 @@ import { commonPattern } from './paths.ts';
 export interface Difference {
   /**
    * - `directory`, `key`, `kind`: a whole directory is missing, a secret file, or every file of a kind.
+   * - `symlink`, `type`: symlinks are missing, or the backup has a file or directory in their place.
    * - `some`: files are missing, while others like them are there.
    * - `outdated`: the backup has an earlier state of the file, or of its directory.
    * - `size`, `hash`: the file differs although it has production's time.
    * - `smaller`, `emptied`: it has a later time, and has lost some or all of its contents.
+   * - `zeros`: a secret file consists of null bytes. `maybe-zeros`: the manifest does not say whether production's did, too.
+   * - `access`: its owner in production can no longer use it.
    */
   readonly cause:
-    'directory' | 'key' | 'kind' | 'some' | 'outdated' | 'size' | 'hash' | 'smaller' | 'emptied';
+    | 'directory'
+    | 'key'
+    | 'kind'
+    | 'symlink'
+    | 'type'
+    | 'some'
+    | 'outdated'
+    | 'size'
+    | 'hash'
+    | 'smaller'
+    | 'emptied'
+    | 'zeros'
+    | 'maybe-zeros'
+    | 'access';
   /** The same exclusion in the backup job gives the same id in every backup. */
   readonly id: string;
   /** The path in the mount, with `*` for names that vary. */

@@ -4,16 +4,18 @@ import { noteInFull } from '../../../support/redaction/in-full.ts';
 import { noteGaps } from '../../../support/redaction/left-out.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
+import type { Assumed } from './assumed.ts';
 import type { ComparedMount } from './compare-mount.ts';
 import { type Difference, Differences, merge } from './differences.ts';
-import { describeComparedFiles, found, foundOnNode, onNode } from './wording/files.ts';
+import { isSecretFile } from './manifest/secret-files.ts';
+import { describeComparedFiles, found, foundOnNode, onNode, UNSTORED_SYMLINKS } from './wording/files.ts';
 
 /** More missing directories than these are one finding. */
 const MOST_DIRECTORIES = 20;
-/** So many presumably deleted files are looked for in the next manifest. */
+/** So many of the files that are assumed to have changed are looked for in the next manifest. */
 const MOST_WITNESSES = 200;
-/** Files at the top of a mount may be uploads with private names, but not one such as `wp-config.php` or `app.ini`. */
-const CONFIGURATION = /(?:config|settings)\.(?:php|py|rb|js|json|xml|ya?ml)$|\.(?:cfg|conf|ini|toml)$/i;
+/** Files at the top of a mount may be uploads with private names, but not one such as `wp-config.php`, `app.ini` or a hidden one. */
+const CONFIGURATION = /^\.|(?:config|settings)\.(?:php|py|rb|js|json|xml|ya?ml)$|\.(?:cfg|conf|ini|toml)$/i;
 
 /** @param copies the same mount on each node, or in each replica */
 export function judgeMounts(copies: readonly ComparedMount[], past: Pick<Past, 'usual' | 'settle'>): Judged {
@@ -39,46 +41,65 @@ const withNode = ({ findings, detail, whyNotChecked = [], ...rest }: Judged, nod
 });
 
 function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' | 'settle'>): Judged {
-  const {
-    name,
-    compared,
-    hashed,
-    deleted,
-    manifest: { startedAt },
-    mount: { unknown },
-  } = mount;
-  const missingSince = (witness = ''): string => usual[witness] ?? startedAt;
-  const stillThere = deleted.filter(({ witness }) => missingSince(witness) < startedAt);
+  const { name, compared, hashed, assumed, access, unstoredSymlinks } = mount;
+  const [{ startedAt }, { unknown }] = [mount.manifest, mount.mount];
+  const differsSince = (witness: string): string => usual[witness] ?? startedAt;
+  const isRefuted = ({ witnesses }: Assumed): boolean =>
+    witnesses.some((one) => differsSince(one) < startedAt);
   const lost = new Differences();
-  for (const one of [...mount.differences, ...stillThere]) lost.add(one);
+  for (const one of [...mount.differences, ...assumed.filter(isRefuted)]) lost.add(one);
   const judge = (one: Difference): Finding => settle(toFinding(one, mount));
   const isOpen = (one: Difference): boolean =>
     settle({ ...describe(one, name, mount), ...identify(one, name) }).is === 'fault';
-  const between = sumFiles(deleted) - sumFiles(stillThere);
-  const remarks = [
-    ...(between > 0 ? [found('files-changed-after-manifest', { subject: name, files: between })] : []),
-    ...(unknown === undefined
-      ? []
-      : [found('production-mount-not-fully-listed', { subject: name, reason: unknown })]),
-  ];
-  const witnesses = [...stillThere, ...deleted.toSorted((a, b) => b.files - a.files)].slice(
-    0,
-    MOST_WITNESSES,
+  const remarks = listRemarks(
+    mount,
+    assumed.filter((one) => !isRefuted(one)),
   );
+  const witnesses = pickWitnesses(assumed, (one) => differsSince(one) < startedAt);
   return {
     findings: [
       ...summarise(lost.list(), isOpen).map(judge),
       ...remarks.map((one): Finding => ({ ...one, thing: name, is: 'remark', number: 0 })),
     ],
-    usual: Object.fromEntries(
-      witnesses.flatMap(({ witness }) => (witness ? [[witness, missingSince(witness)] as const] : [])),
-    ),
+    usual: Object.fromEntries(witnesses.map((one) => [one, differsSince(one)])),
     compared,
     ...(compared === 0
       ? notCheckedFor([whyNoFile(unknown)])
-      : { detail: describeComparedFiles(compared, hashed) }),
-    excluded: unknown === undefined ? [] : [{ what: unknown, count: 1 }],
+      : { detail: describeComparedFiles(compared, hashed, access.unlisted) }),
+    excluded: [
+      ...(unknown === undefined ? [] : [{ what: unknown, count: 1 }]),
+      ...(unstoredSymlinks === 0 ? [] : [{ what: UNSTORED_SYMLINKS, count: unstoredSymlinks }]),
+    ],
   };
+}
+
+function listRemarks(mount: ComparedMount, assumed: readonly Assumed[]): Worded[] {
+  const { name: subject, changed, access, unstoredSymlinks } = mount;
+  const edited = sumFiles(assumed.filter(({ cause }) => cause === 'smaller'));
+  const counts = [
+    ['files-assumed-deleted', sumFiles(assumed) - edited],
+    ['files-assumed-edited', edited],
+    ['files-changed-after-manifest', changed],
+    ['owners-differ-from-production', access.harmless],
+    ['symlinks-not-compared', unstoredSymlinks],
+  ] as const;
+  const reason = mount.mount.unknown;
+  return [
+    ...counts.flatMap(([code, files]) => (files > 0 ? found(code, { subject, files }) : [])),
+    ...(reason === undefined ? [] : [found('production-mount-not-fully-listed', { subject, reason })]),
+  ];
+}
+
+/** First those of an earlier manifest, then one of each group, the largest first, then a second one of each. */
+function pickWitnesses(assumed: readonly Assumed[], isKnown: (witness: string) => boolean): string[] {
+  return assumed
+    .toSorted((a, b) => b.files - a.files)
+    .flatMap(({ witnesses }) =>
+      witnesses.map((witness, at) => ({ witness, rank: isKnown(witness) ? -1 : at })),
+    )
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, MOST_WITNESSES)
+    .map(({ witness }) => witness);
 }
 
 const whyNoFile = (reason: string | undefined): Worded =>
@@ -93,15 +114,16 @@ function summarise(all: readonly Difference[], isOpen: (one: Difference) => bool
   return [{ ...together, cause: 'some', id: 'directories' }, ...all.filter((one) => !directories.has(one))];
 }
 
+const EXCLUSIONS: readonly Difference['cause'][] = ['directory', 'key', 'kind', 'symlink', 'type', 'access'];
+
 /** An accepted exclusion may grow without limit. Any other accepted difference may double. */
 function identify({ cause, id, pattern, files }: Difference, mount: string): Omit<Finding, keyof Worded> {
-  const isExclusion = cause === 'directory' || cause === 'key' || cause === 'kind';
   const hasPublicName = (cause === 'directory' || cause === 'key') && !pattern.includes('/');
   return {
     thing: hasPublicName ? inMount(mount, pattern) : `${mount}@${sha256(id).slice(0, 8)}`,
-    is: 'fault',
+    is: cause === 'maybe-zeros' ? 'doubt' : 'fault',
     number: Math.max(1, files),
-    coveredBy: isExclusion ? 1 : files / 2,
+    coveredBy: EXCLUSIONS.includes(cause) ? 1 : files / 2,
   };
 }
 
@@ -110,7 +132,8 @@ const inMount = (mount: string, path: string): string => (path === '' ? mount : 
 function toFinding(difference: Difference, mount: ComparedMount): Finding {
   const { cause, pattern } = difference;
   const path = pattern.replace(/(?:(?:^|\/)\*)+$/, '');
-  const isOneOfMany = path === pattern && cause !== 'directory' && cause !== 'key' && cause !== 'kind';
+  const isZeroedSecret = (cause === 'zeros' || cause === 'maybe-zeros') && isSecretFile(path);
+  const isOneOfMany = path === pattern && !['directory', 'key', 'kind'].includes(cause) && !isZeroedSecret;
   const isPrivate = isOneOfMany && /^[^/]+$/.test(path) && !CONFIGURATION.test(path);
   const shown = isPrivate ? '…' : path.replace(/\/.*/s, '/…');
   const finding = describe(difference, inMount(mount.name, shown), mount);
@@ -128,14 +151,19 @@ const CODES = {
   hash: 'file-hash-differs-from-production',
   emptied: 'production-files-emptied',
   smaller: 'files-smaller-than-production',
+  symlink: 'production-symlinks-missing',
+  type: 'production-symlinks-replaced',
+  zeros: 'production-files-zeroed',
+  'maybe-zeros': 'secret-files-may-be-zeroed',
 } as const;
 
 function describe(
   { cause, pattern, files, bytes }: Difference,
   path: string,
-  { name: subject, isDeclared, entries, mount }: ComparedMount,
+  { name: subject, isDeclared, entries, mount, access }: ComparedMount,
 ): Worded {
   if (cause === 'key') return found('production-secret-file-missing', { subject, path });
+  if (cause === 'access') return found('production-access-lost', { subject, path, files, ...access.example });
   if (cause !== 'directory')
     return found(CODES[cause], { subject, path, files, ...(files !== 1 && { bytes }) });
   const isWhole = pattern === '' && entries.length === 0;

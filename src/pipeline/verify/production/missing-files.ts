@@ -1,15 +1,20 @@
-// Decides whether the backup has lost a file, or production deleted it after the manifest was written. Deleting a file changes the time
-// of its directory, and excluding it from a backup does not.
+// Decides whether the backup has lost a file, or production deleted it after the manifest was written.
+//
+// Deleting a file changes the time of its directory, and excluding it from a backup does not. In a directory that has changed, three rules
+// apply in turn, each to the files that the rules before it have left: age, replacement, and an allowance for single deletions.
 import { posix } from 'node:path';
-import type { FileEntry } from './manifest/format.ts';
+import { type FileEntry, SYMLINK } from './manifest/format.ts';
 import { isSecretFile } from './manifest/secret-files.ts';
-import { type Difference, type Differences, merge } from './differences.ts';
+import { type Assumed, Suspects } from './assumed.ts';
+import type { Difference, Differences } from './differences.ts';
 import { type FileIndex, keyOf, type RestoredFile, UNDATED } from './file-index.ts';
-import { kindOf, levelOf, parentOf } from './paths.ts';
+import { familyOf, kindOf, levelOf, parentOf } from './paths.ts';
 
 interface Listings {
   readonly entries: () => AsyncIterable<readonly FileEntry[]> | Iterable<readonly FileEntry[]>;
   readonly isIgnored?: (path: string) => boolean;
+  /** Whether the file has been compared with something of its name, or can't be. */
+  readonly isSettled: (file: FileEntry) => boolean;
   readonly restored: Iterable<RestoredFile>;
   /** Production's files have been claimed in it. */
   readonly index: FileIndex;
@@ -20,94 +25,133 @@ interface Listings {
   readonly oldest: number;
 }
 
-export interface Deleted extends Difference {
-  /** Identifies its oldest file. If a later manifest still has that file, it was not deleted. */
-  readonly witness?: string;
-}
+/**
+ * - `later`: written after the backup job had copied the mount.
+ * - `temporary`: created moments before the manifest.
+ * - `oldest`: older than every file that is left in its directory.
+ */
+type Age = 'later' | 'temporary' | 'oldest' | 'other';
 
-/** Missing files of one kind, below the same restored directory. */
+/** Missing files of one family and age, below the same restored directory. */
 interface Group {
-  difference: Difference;
-  oldest: FileEntry;
-  newest: number;
+  readonly suspects: Suspects;
   readonly directory: string;
+  readonly family: string;
+  readonly age: Age;
+  /** How many files of its family the backup has. */
+  readonly left: number;
+  newest: number;
 }
 
+const HOUR = 3600;
+/** A file that has not changed for so long is not in use like a log or a marker. */
+export const DORMANT = 8 * 24 * HOUR;
 /** A service removes these when it stops, and they hold no data. */
 const RUNTIME_FILE = /\.pid$|(?:^|\/)\.?lock$/i;
-/** So many files of a kind, or this share of them, may be deleted in between. */
-const FEW = 3;
-const SHARE = 0.01;
-/** A directory with at most so many files of a kind, such as the thumbnails of an upload, is one deletion. */
-const SMALL_DIRECTORY = 10;
-/** A compaction leaves at least this share of the bytes in new files. */
-const COMPACTED = 0.25;
-const HOUR = 3600;
 /** A clean-up job runs at least once a month, so the files that it deletes in one run are at most so far apart. */
 const CLEANUP_INTERVAL = 31 * 24 * HOUR;
+/** A compaction leaves at least this share of the bytes in new files. */
+const COMPACTED = 0.25;
+/** So many files of a family, or this share of them, may be deleted in between. */
+const FEW = 3;
+const SHARE = 0.01;
+/** A directory with at most so many files of a family, such as the thumbnails of an upload, is one deletion. */
+const SMALL_DIRECTORY = 10;
+
+export interface Tolerated {
+  readonly assumed: Assumed[];
+  /** How many files are newer than the backup job's copy, or are in the backup under another name. */
+  readonly changed: number;
+}
 
 /** Adds the lost files to `differences`, and returns the others. */
-export async function sortMissing(listings: Listings, differences: Differences): Promise<Deleted[]> {
-  const { index, listedAt, cutoff, oldest } = listings;
+export async function sortMissing(listings: Listings, differences: Differences): Promise<Tolerated> {
+  const { index } = listings;
   const added = sumAdded(listings);
-  const { groups, directories } = await groupMissing(listings, added.versions);
-  const changed = groups.filter(({ directory }) => !directories.has(keyOf(directory)));
-  const files = new Tally();
-  const bytes = new Tally();
-  const deletions = new Tally();
-  for (const {
-    directory,
-    difference,
-    oldest: [path],
-  } of changed) {
-    files.add(kindOf(path), difference.files);
-    bytes.add(scopeOf(directory, path), difference.bytes);
-    const isOne = directory !== parentOf(path) && isOneItem(difference, path, index);
-    for (const scope of [kindOf(path), `${directory}\0${kindOf(path)}`])
-      deletions.add(scope, isOne ? 1 : difference.files);
+  const { groups, unchanged, renamed } = await groupMissing(listings, added.versions);
+  const candidates = groups.filter(
+    (one) => one.age !== 'later' && !unchanged.has(keyOf(one.directory)) && mayBeDeleted(one, listings),
+  );
+  const isDated = (directory: string): boolean => unchanged.size > 0 && index.timeOf(directory) !== UNDATED;
+  const rules = [byAge, byReplacement(added.bytes), byAllowance(isDated)];
+  const unexplained = rules.reduce((rest, rule) => {
+    const explains = rule(rest);
+    return rest.filter((one) => !explains(one));
+  }, candidates);
+  const deleted = new Set(candidates);
+  for (const one of unexplained) deleted.delete(one);
+  let changed = renamed;
+  for (const group of groups.filter((one) => !deleted.has(one))) {
+    const { difference, files } = group.suspects;
+    const isOutdated =
+      unchanged.get(keyOf(group.directory)) === 'older' && files[0][2] > (index.timeOf(group.directory) ?? 0);
+    if (group.age === 'later') changed += difference.files;
+    else differences.add(isOutdated ? { ...difference, cause: 'outdated', id: 'outdated' } : difference);
   }
-  const isOrdinary = ({ directory, difference, newest, oldest: [path, , mtime] }: Group): boolean => {
-    const left = index.kinds.get(kindOf(path)) ?? 0;
-    const isFew = files.of(kindOf(path)) <= Math.max(FEW, left * SHARE);
-    const isNew = listedAt - mtime < Math.min(HOUR, (listedAt - oldest) / 1000);
-    // A spool directory stays when it is emptied.
-    const isTemporary = isFew ? isNew || difference.bytes === 0 : isNew && directory === parentOf(path);
-    const isReplaced =
-      added.bytes.of(scopeOf(directory, path)) > bytes.of(scopeOf(directory, path)) * COMPACTED;
-    const survivor = index.oldestIn(parentOf(path));
-    const hasExpired =
-      newest < survivor &&
-      newest - mtime <= CLEANUP_INTERVAL &&
-      survivor < Math.floor(listedAt) &&
-      files.of(kindOf(path)) <= left;
-    // If the backup preserves the times of directories, each changed one is evidence of its own.
-    const isFewHere =
-      directories.size > 0 &&
-      index.timeOf(directory) !== UNDATED &&
-      deletions.of(`${directory}\0${kindOf(path)}`) <= FEW &&
-      deletions.of(kindOf(path)) <= left;
-    return (
-      difference.cause !== 'key' &&
-      (isTemporary || (left > 0 && (isFew || isFewHere || isReplaced || hasExpired)))
-    );
+  // A log or a database that the job excludes has a new time in every manifest.
+  const assumed = [...deleted].map(({ suspects, left }) => suspects.assume({ isByName: left === 0 }));
+  return { assumed, changed };
+}
+
+/** A secret is never assumed to be deleted. Nor is the last of its family, unless it is temporary, or a recent marker without contents. */
+function mayBeDeleted(
+  { suspects: { difference, files }, age, left }: Group,
+  { listedAt }: Listings,
+): boolean {
+  const isMarker = difference.bytes === 0 && files[0][2] > listedAt - DORMANT;
+  return difference.cause !== 'key' && (left > 0 || age === 'temporary' || isMarker);
+}
+
+/** Gets the groups that no earlier rule has explained, and returns a test for those that it explains. */
+type Rule = (groups: readonly Group[]) => (one: Group) => boolean;
+
+const pathOf = ({ suspects }: Group): string => suspects.files[0][0];
+const filesOf = ({ suspects }: Group): number => suspects.difference.files;
+const keepsDirectory = (one: Group): boolean => one.directory === parentOf(pathOf(one));
+
+/** A spool directory is emptied, and a clean-up job deletes the oldest files: up to half of their family. */
+const byAge: Rule = (groups) => {
+  const hasExpired = ({ age, newest, suspects }: Group): boolean =>
+    age === 'oldest' && newest - suspects.files[0][2] <= CLEANUP_INTERVAL;
+  const expired = sumUp(groups.filter(hasExpired), ({ family }) => family, filesOf);
+  return (one) =>
+    (one.age === 'temporary' && keepsDirectory(one)) || (hasExpired(one) && expired(one) <= one.left);
+};
+
+/** A compaction or a rotation writes new files at the same level. */
+const byReplacement =
+  (added: Tally): Rule =>
+  (groups) => {
+    const scope = (one: Group): string => scopeOf(one.directory, pathOf(one));
+    const missing = sumUp(groups, scope, ({ suspects }) => suspects.difference.bytes);
+    return (one) => one.left > 0 && added.of(scope(one)) > missing(one) * COMPACTED;
   };
-  const ordinary = new Set(changed.filter(isOrdinary));
-  const deleted: Deleted[] = [];
-  for (const group of groups) {
-    const {
-      difference,
-      directory,
-      oldest: [path, , mtime],
-    } = group;
-    // It stays out of every backup until the next archive is made, so it is no witness.
-    if (mtime > cutoff) deleted.push(difference);
-    else if (ordinary.has(group))
-      deleted.push({ ...difference, witness: keyOf(`${mtime} ${path}`).toString(36) });
-    else if (directories.get(keyOf(directory)) === 'older' && mtime > (index.timeOf(directory) ?? 0))
-      differences.add({ ...difference, cause: 'outdated', id: 'outdated' });
-    else differences.add(difference);
-  }
-  return deleted;
+
+/** Users delete a few files. If the backup preserves the times of directories, each changed one is evidence, and has its own allowance. */
+const byAllowance =
+  (isDated: (directory: string) => boolean): Rule =>
+  (groups) => {
+    const deletionsOf = (one: Group): number => (isDated(one.directory) && isOneItem(one) ? 1 : filesOf(one));
+    const scope = ({ directory, family }: Group): string =>
+      isDated(directory) ? `${directory}\0${family}` : family;
+    const inScope = sumUp(groups, scope, deletionsOf);
+    const inFamily = sumUp(groups, ({ family }) => family, deletionsOf);
+    return (one) =>
+      inScope(one) <= Math.max(FEW, one.left * SHARE) && inFamily(one) <= Math.max(FEW, one.left);
+  };
+
+/** The directory of one item is small, and is either nested deeply or one of many. Any other may be a whole category of data. */
+const isOneItem = (one: Group): boolean =>
+  !keepsDirectory(one) &&
+  one.left > 0 &&
+  filesOf(one) <= SMALL_DIRECTORY &&
+  (pathOf(one).split('/').length > 3 || filesOf(one) * 10 <= one.left);
+
+/** Returns a function that gives the sum of all groups with the same scope. */
+function sumUp(groups: readonly Group[], scope: (one: Group) => string, amount: (one: Group) => number) {
+  const sums = new Tally();
+  for (const one of groups) sums.add(scope(one), amount(one));
+  return (one: Group): number => sums.of(scope(one));
 }
 
 /**
@@ -125,12 +169,6 @@ export function findExcludedEmpty(
     .filter(([path]) => path !== 'lost+found' && index.timeOf(path) === undefined && !isIgnored?.(path))
     .map(([path]) => ({ cause: 'directory', id: `//${path}`, pattern: path, files: 0, bytes: 0 }));
 }
-
-/** The directory of one item is small, and is either nested deeply or one of many. Any other may be a whole category of data. */
-const isOneItem = ({ cause, files }: Difference, path: string, { kinds }: FileIndex): boolean =>
-  cause === 'directory' &&
-  files <= SMALL_DIRECTORY &&
-  (path.split('/').length > 3 || files * 10 <= (kinds.get(kindOf(path)) ?? 0));
 
 class Tally {
   readonly #sums = new Map<number, number>();
@@ -160,46 +198,75 @@ function sumAdded({ restored, index, listedAt }: Listings): Readonly<Record<'ver
   return added;
 }
 
-/** @returns also the directories that have not changed since the manifest */
-async function groupMissing({ entries, isIgnored, index, listedAt }: Listings, added: Tally) {
+/** @returns also the directories that have not changed since the manifest, and the number of renamed files */
+async function groupMissing(listings: Listings, added: Tally) {
+  const { entries, isIgnored, isSettled, index, listedAt } = listings;
   const groups = new Map<string, Group>();
-  const directories = new Map<number, 'same' | 'older'>();
+  const unchanged = new Map<number, 'same' | 'older'>();
   const renamedAtMost = index.countClaimed();
   let renamed = 0;
   for await (const batch of entries())
     for (const file of batch) {
-      const [path, bytes, mtime] = file;
+      const [path, bytes, mtime, access] = file;
       if (bytes === null) {
         const time = index.timeOf(path) ?? Infinity;
         if (time <= mtime && time < Math.floor(listedAt))
-          directories.set(keyOf(path), time < mtime ? 'older' : 'same');
+          unchanged.set(keyOf(path), time < mtime ? 'older' : 'same');
         continue;
       }
-      if (index.isClaimed(path) || isIgnored?.(path) || RUNTIME_FILE.test(path)) continue;
+      if (isSettled(file) || isIgnored?.(path) || RUNTIME_FILE.test(path)) continue;
+      const version = `${access === SYMLINK ? 0 : bytes} ${mtime}`;
       // A renamed file keeps its size and time. If that is true of most files, the wrong directory was restored.
-      if (added.of(`${bytes} ${mtime}`) > 0 && renamed++ < renamedAtMost) added.add(`${bytes} ${mtime}`, -1);
-      else addToGroup(groups, file, index);
+      if (added.of(version) > 0 && renamed < renamedAtMost) {
+        added.add(version, -1);
+        renamed++;
+      } else addToGroup(groups, file, listings);
     }
-  return { groups: [...groups.values()], directories };
+  return { groups: [...groups.values()], unchanged, renamed };
 }
 
-function addToGroup(groups: Map<string, Group>, file: FileEntry, index: FileIndex): void {
+function addToGroup(groups: Map<string, Group>, file: FileEntry, listings: Listings): void {
+  const { index } = listings;
   const [path, bytes, mtime] = file;
   let directory = parentOf(path);
   while (directory !== '' && index.timeOf(directory) === undefined) directory = parentOf(directory);
-  const difference = { ...classify(path, index), files: 1, bytes: bytes ?? 0 };
-  const key = `${directory}\0${kindOf(path)}\0${difference.id}`;
+  const difference = { ...classify(file, index), files: 1, bytes: bytes ?? 0 };
+  const [family, age] = [familyOf(file), ageOf(file, listings)];
+  const key = `${directory}\0${family}\0${age}\0${difference.id}`;
   const group = groups.get(key);
-  if (!group) return void groups.set(key, { difference, oldest: file, newest: mtime, directory });
-  group.difference = merge(group.difference, difference);
-  group.newest = Math.max(group.newest, mtime);
-  if (mtime < group.oldest[2]) group.oldest = file;
+  if (group) {
+    group.suspects.add(file, difference);
+    group.newest = Math.max(group.newest, mtime);
+  } else {
+    const left = index.families.get(family) ?? 0;
+    groups.set(key, {
+      suspects: new Suspects(file, difference),
+      directory,
+      family,
+      age,
+      left,
+      newest: mtime,
+    });
+  }
+}
+
+function ageOf([path, , mtime]: FileEntry, { index, listedAt, cutoff, oldest }: Listings): Age {
+  if (mtime > cutoff) return 'later';
+  if (listedAt - mtime < Math.min(HOUR, (listedAt - oldest) / 1000)) return 'temporary';
+  const survivor = index.oldestIn(parentOf(path));
+  return mtime < survivor && survivor < Math.floor(listedAt) ? 'oldest' : 'other';
 }
 
 /** Finds the exclusion that would explain the absence of the file. */
-function classify(path: string, index: FileIndex): Pick<Difference, 'cause' | 'id' | 'pattern'> {
+function classify(
+  [path, , , access]: FileEntry,
+  index: FileIndex,
+): Pick<Difference, 'cause' | 'id' | 'pattern'> {
   let root = path;
   while (root !== '' && !index.hasFilesIn(parentOf(root))) root = parentOf(root);
+  // A job that skips symlinks still copies their directory.
+  if (access === SYMLINK && (root === path || index.timeOf(parentOf(path)) !== undefined))
+    return { cause: 'symlink', id: 'symlink', pattern: path };
   if (root !== path) {
     const name = posix.basename(root);
     // A word, such as `thumbnails`, may be excluded in the directory of each user. A year or a hash prefix is excluded only once.

@@ -1,4 +1,5 @@
 // Groups the paths in a mount without knowing the application.
+import { type FileEntry, SYMLINK } from './manifest/format.ts';
 
 /** The parent of a top-level entry, and of the mount itself, is the empty path. */
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
@@ -13,6 +14,10 @@ export function levelOf(path: string): string {
 /** Files of one kind have the same level and extension. */
 export const kindOf = (path: string): string =>
   `${levelOf(path)}/${/\.[a-z]\w{0,7}$/i.exec(path)?.[0] ?? ''}`;
+
+/** Jobs that copy `*`, or only regular files, leave out exactly the hidden files or the symlinks. So these never vouch for other files of their kind. */
+export const familyOf = ([path, , , access]: FileEntry): string =>
+  `${kindOf(path)}${/(?:^|\/)\./.test(path) ? '/hidden' : ''}${access === SYMLINK ? '/symlink' : ''}`;
 
 /** Returns a pattern for both paths, with `*` for each name in which they differ. */
 export function commonPattern(one: string, other: string): string {

@@ -4,13 +4,16 @@ import { posix } from 'node:path';
 import type { Volume } from '../../../lab/containers/volume.ts';
 import { NEWEST_FILE } from '../../../sources/wording.ts';
 import { FileList } from '../../../sources/file-list.ts';
-import type { StoredFile } from '../../../sources/store.ts';
+import type { StoredEntry, StoredFile, StoredItem } from '../../../sources/store.ts';
 import { iterate } from '../../../support/backports/backports.ts';
+import { isCalledZip } from '../../../support/file-extensions.ts';
+import { isFetched } from '../../locate/check-store.ts';
 import { listFiles } from '../application/list-files.ts';
 import type { FilesTarget } from '../../../project/drill-file/targets.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { type RestoredFile, UNDATED } from './file-index.ts';
+import { SYMLINK } from './manifest/format.ts';
 import type { MatchedMount } from './mounts.ts';
 
 export interface RestoreRun {
@@ -47,22 +50,54 @@ export function copiedAtOf({ entries }: MatchedMount): number | undefined {
   return times.length > 0 ? Math.min(...times) : undefined;
 }
 
-type Listed = Pick<StoredFile, 'path' | 'type' | 'bytes' | 'isImplied'> & { readonly changedAt?: number };
+/** Returns a test for the paths that are restored from a remote directory, of which rclone lists no symlinks. */
+export function lacksSymlinkIn({ source, entries }: MatchedMount): (path: string) => boolean {
+  const remote = entries.filter(
+    ({ target, item }) => isRemoteDirectory(target, item) && item.kind === 'directory',
+  );
+  return (path) => remote.some(({ target }) => isWithin(posix.join(source, path), target.source));
+}
 
-const toRestored = ({ path, type, bytes, changedAt, isImplied }: Listed): RestoredFile => [
-  path,
-  type === 'directory' ? null : bytes,
-  changedAt && !isImplied ? Math.floor(changedAt / 1000) : UNDATED,
-];
+const isRemoteDirectory = ({ from }: FilesTarget, { location }: StoredItem): boolean =>
+  'directory' in from && !location?.tar && !location?.point.localPath;
 
-async function listStored({ item, mounted }: StoredTarget<FilesTarget>): Promise<Iterable<RestoredFile>> {
-  if (mounted) return [toRestored({ ...mounted, path: '' })];
+/** A remote directory and a zip have no owners. The files that `fetch` has written have whichever owners that command could give them. */
+function hasOwners(target: FilesTarget, item: StoredItem): boolean {
+  const { point } = item.location ?? {};
+  const isFetchedCopy = isFetched(target.from) && point?.localPath !== undefined;
+  return !isRemoteDirectory(target, item) && !isFetchedCopy && !isCalledZip(point?.id ?? '');
+}
+
+type Listed = StoredEntry & Partial<Pick<StoredFile, 'changedAt' | 'isImplied'>>;
+
+function toRestored(file: Listed, withOwners: boolean): RestoredFile {
+  const { path, type, bytes, changedAt, isImplied, uid, gid, mode } = file;
+  const mtime = changedAt && !isImplied ? Math.floor(changedAt / 1000) : UNDATED;
+  if (type === 'symlink') return [path, 0, mtime, SYMLINK];
+  return [
+    path,
+    type === 'directory' ? null : bytes,
+    mtime,
+    withOwners && !isImplied ? [uid, gid, mode] : undefined,
+  ];
+}
+
+async function listStored({
+  target,
+  item,
+  mounted,
+}: StoredTarget<FilesTarget>): Promise<Iterable<RestoredFile>> {
+  if (mounted) return [toRestored({ ...mounted, path: '' }, hasOwners(target, item))];
   const directory = (await item.asFolder?.()) ?? item;
-  const [self] = await directory.lookNear([posix.basename(directory.path)]);
+  const withOwners = hasOwners(target, directory);
+  // The path of a tar's top directory ends with the name of the tar.
+  const [self] = await directory.lookNear([posix.basename((directory.location?.file ?? directory).path)]);
   return {
     *[Symbol.iterator]() {
-      yield self ? toRestored({ ...self.file, path: '' }) : ['', null, UNDATED];
-      for (const file of directory.inParts?.files ?? directory.entries) yield toRestored(file);
+      yield self?.file.type === 'directory'
+        ? toRestored({ ...self.file, path: '' }, withOwners)
+        : ['', null, UNDATED];
+      for (const file of directory.inParts?.files ?? directory.entries) yield toRestored(file, withOwners);
     },
   };
 }
@@ -70,12 +105,12 @@ async function listStored({ item, mounted }: StoredTarget<FilesTarget>): Promise
 function rebase(files: Iterable<RestoredFile>, from: string, to: string): Iterable<RestoredFile> {
   if (from === to) return files;
   return iterate(files)
-    .map(([path, bytes, mtime]): RestoredFile => [posix.join(from, path), bytes, mtime])
+    .map(([path, ...rest]): RestoredFile => [posix.join(from, path), ...rest])
     .filter(([path]) => isWithin(path, to))
-    .map(([path, bytes, mtime]): RestoredFile => [path.slice(to.length + 1), bytes, mtime]);
+    .map(([path, ...rest]): RestoredFile => [path.slice(to.length + 1), ...rest]);
 }
 
-/** What a runbook, the project or an image has put there. */
+/** What a runbook, the project or an image has put there. Its owners are not compared: the lab's copies and the services change them. */
 async function listVolume(
   volume: Volume,
   except: readonly string[],
@@ -92,5 +127,5 @@ async function listVolume(
     if (changedAt === undefined && !isByRunbook && !isBindMount) return;
     files.push({ ...file, changedAt: isByRunbook ? (changedAt ?? 0) : 0, uid: 0, gid: 0, mode: 0 });
   });
-  return iterate(files).map(toRestored);
+  return iterate(files).map((file) => toRestored(file, false));
 }

@@ -102,6 +102,13 @@ stale_files() {
   unshare --mount bash -ec "$(declare -f); mount --bind /srv/stale $data; back_up $1"
 }
 
+# The job archives a copy that it has made with `cp -r`.
+without_owners() {
+  mkdir /srv/copy
+  cp --recursive --preserve=timestamps "$data" "/srv/copy/$(basename "${data%/_data}")"
+  data=/srv/copy/$(basename "${data%/_data}") back_up "$1"
+}
+
 # The job dumps a staging database: the same schema, and no content.
 other_database() {
   mv "$dumps/$project.sql" /srv/production.sql

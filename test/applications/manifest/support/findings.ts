@@ -20,6 +20,11 @@ export const outdatedFiles = (path: string): ExpectedFinding => ({
   params: { path, files: above(1) },
 });
 
+export const lostOwners = (path: string): ExpectedFinding => ({
+  code: 'production-access-lost',
+  params: { path, files: above(1) },
+});
+
 export const undeclaredVolume = (subject: string): ExpectedFinding => ({
   code: 'production-mount-not-defined',
   subject,

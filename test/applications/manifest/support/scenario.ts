@@ -7,7 +7,7 @@ export interface Fault {
   /** A function of production/common.sh, and its arguments after the repository. */
   readonly job:
     | readonly ['exclude', pattern: string]
-    | readonly ['stale_files' | 'other_database']
+    | readonly ['stale_files' | 'without_owners' | 'other_database']
     | readonly ['undeclared_volume', service: string, mount: string, directory: string];
   /** The reason for the verdict. */
   readonly finding: ExpectedFinding;

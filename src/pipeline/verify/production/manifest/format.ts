@@ -1,16 +1,18 @@
 // The manifest: what one Docker engine in production held just before its backup. It is a gzipped JSON array with one element per line,
 // so that `jq` can read it and a drill can stream it. The order is the header, then records, then the end. Files follow their mount.
 import { z } from 'zod';
+import type { Access } from '../../../../model/access.ts';
 import { count, type Fact } from '../../../../model/fact.ts';
 
-export const FORMAT = 1;
+/** Format 1 has no symlinks, owners or `nonZero`. Its readers would take a symlink for a file. */
+export const FORMAT = 2;
 
 const time = z.iso.datetime();
 /** Why something could not be read, or only in part. It contains no value and no name below a top directory. */
 const unknown = z.string().optional();
 
 export const Header = z.object({
-  'swarm-drill-manifest': z.literal(FORMAT),
+  'swarm-drill-manifest': z.union([z.literal(1), z.literal(FORMAT)]),
   version: z.string(),
   startedAt: time,
   /** The host name of the engine. */
@@ -48,18 +50,28 @@ const MountRecord = z.object({
 export type MountRecord = Fact<typeof MountRecord>;
 
 /**
- * A regular file or a directory. The path is relative to the mount, and empty for the mount itself. `bytes` is null for a directory.
- * `mtime` is in whole seconds since 1970.
+ * A regular file, a directory or a symlink. The path is relative to the mount, and empty for the mount itself. `bytes` is null for a
+ * directory, and the length of the target for a symlink. `mtime` is in whole seconds since 1970. A symlink's own access means nothing, so
+ * it has `SYMLINK` in its place.
  */
-export type FileEntry = readonly [path: string, bytes: number | null, mtime: number];
+export type FileEntry = readonly [
+  path: string,
+  bytes: number | null,
+  mtime: number,
+  access?: Access | typeof SYMLINK | undefined,
+];
+
+export const SYMLINK = 'symlink';
 
 /** Follows the last file of a mount. */
 const MountEnd = z.object({
   record: z.literal('mount-end'),
   files: count,
   bytes: count,
-  /** SHA-256 of a sample of the files. Each had its listed size and time before and after it was read. */
+  /** SHA-256 of a sample of the files, or of a symlink's target and a newline. Each had its listed size and time before and after it was read. */
   hashes: z.array(z.tuple([z.string(), z.string()])),
+  /** Secret files, which get no hash, that have a byte other than null. */
+  nonZero: z.array(z.string()).optional(),
   unknown,
 });
 export type MountEnd = Fact<typeof MountEnd>;
@@ -147,6 +159,6 @@ export interface Manifest extends Header {
   readonly mounts: readonly Mount[];
   readonly servers: readonly ServerRecord[];
   readonly sqlite: readonly SqliteRecord[];
-  /** Streams the files and directories of a mount, in batches. */
+  /** Streams the files, directories and symlinks of a mount, in batches. */
   entries(mount: Mount): AsyncIterable<readonly FileEntry[]>;
 }

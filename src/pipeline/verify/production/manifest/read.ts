@@ -12,6 +12,7 @@ import {
   type Mount,
   type MountRecord,
   SQLITE_RECORD,
+  SYMLINK,
 } from './format.ts';
 import { LIMITS, type Limits, readElements, tooLarge } from './lines.ts';
 
@@ -68,7 +69,11 @@ const isFileEntry = (value: unknown): boolean =>
   Array.isArray(value) &&
   typeof value[0] === 'string' &&
   (value[1] === null || (Number.isInteger(value[1]) && value[1] >= 0)) &&
-  typeof value[2] === 'number';
+  typeof value[2] === 'number' &&
+  (value[3] === undefined || value[3] === SYMLINK || isAccess(value[3]));
+
+const isAccess = (value: unknown): boolean =>
+  Array.isArray(value) && value.length === 3 && value.every(Number.isInteger);
 
 class Reader {
   readonly #header: Header;

@@ -1,4 +1,5 @@
 // The words of the checks that compare a volume or bind mount with production's manifest.
+import type { Access } from '../../../../model/access.ts';
 import { defineFindings, type Finding } from '../../../../model/finding.ts';
 import { count } from '../../../../support/count.ts';
 import { formatSize } from '../../../../support/size.ts';
@@ -32,6 +33,28 @@ const describeEmptyDirectory = (path: string): string =>
 const describeDamaged = (one: Files, what: string): string =>
   `${filesAre(one)} damaged: the ${what} differs from production's, and the modification time is the same`;
 
+const symlinksAre = ({ files, path }: Files): string =>
+  files === 1 ? `the symlink ${path} is` : `${count(files, 'symlink')} in ${path} are`;
+
+/** Of one of the files. */
+type AccessChange = Partial<Readonly<Record<'original' | 'restored', Access>>>;
+
+function describeLostAccess({ files, path, original, restored }: Files & AccessChange): string {
+  const ownerOf = (access?: Access): string => `${access?.[0]}:${access?.[1]}`;
+  const [what, before, after] =
+    ownerOf(original) === ownerOf(restored)
+      ? ['permissions', `mode ${original?.[2].toString(8)}`, restored?.[2].toString(8)]
+      : ['owner', `owner ${ownerOf(original)}`, ownerOf(restored)];
+  return files === 1
+    ? `${path} has lost its ${what}: production had ${before}, and the backup has ${after}`
+    : `${count(files, 'file or directory', 'files and directories')} in ${path} have lost their ${what}: for example, production had ${before}, and the backup has ${after}`;
+}
+
+type InMount = Pick<Files, 'subject' | 'files'>;
+
+const KEEP_SYMLINKS =
+  'Make the backup job copy symlinks as symlinks, for example with `cp -a`, `rsync -a`, `zip -y`, or `tar` without `-h`';
+
 export const found = defineFindings({
   'production-directory-missing': (one: Files) =>
     one.files === 0
@@ -57,8 +80,38 @@ export const found = defineFindings({
   'files-smaller-than-production': (one: Files) => `${filesAre(one)} smaller than in production`,
   'file-size-differs-from-production': (one: Files) => describeDamaged(one, 'size'),
   'file-hash-differs-from-production': (one: Files) => describeDamaged(one, 'hash'),
-  'files-changed-after-manifest': ({ subject, files }: { subject: string; files: number }) =>
-    `${subject}: ${count(files, 'file was', 'files were')} created or deleted between the manifest and the backup; that is not counted as a loss`,
+  'production-symlinks-missing': (one: Files) => ({
+    text: `${symlinksAre(one)} missing: production had ${one.files === 1 ? 'it' : 'them'}`,
+    advice: KEEP_SYMLINKS,
+  }),
+  'production-symlinks-replaced': (one: Files) => ({
+    text: `${symlinksAre(one)} replaced by ${one.files === 1 ? 'a file or directory' : 'files or directories'} in the backup`,
+    advice: KEEP_SYMLINKS,
+  }),
+  'production-access-lost': (one: Files & AccessChange) => ({
+    text: describeLostAccess(one),
+    advice:
+      'Make the backup job keep owners and permissions: run it as root, with `cp -a`, `rsync -a --numeric-ids` or `tar`. If the service corrects them when it starts, run the suggested `accept` command',
+  }),
+  'production-files-zeroed': (one: Files) => ({
+    text: `${filesAre(one)} filled with null bytes: production had data there`,
+    advice: 'Keep the older backups, and check the disk and the program that the backup job copies with',
+  }),
+  'secret-files-may-be-zeroed': (one: Files) => ({
+    text: `${filesAre(one)} filled with null bytes, and a manifest of version 0.3.0 does not say whether production had data there`,
+    advice:
+      'Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command',
+  }),
+  'files-assumed-deleted': ({ subject, files }: InMount) =>
+    `${subject}: ${count(files, 'missing file is', 'missing files are')} assumed to have been deleted between the manifest and the backup; the next manifest decides`,
+  'files-assumed-edited': ({ subject, files }: InMount) =>
+    `${subject}: ${count(files, 'smaller file is', 'smaller files are')} assumed to have been edited between the manifest and the backup; the next manifest decides`,
+  'files-changed-after-manifest': ({ subject, files }: InMount) =>
+    `${subject}: ${count(files, 'file was', 'files were')} created or renamed between the manifest and the backup; that is not counted as a loss`,
+  'owners-differ-from-production': ({ subject, files }: InMount) =>
+    `${subject}: ${count(files, 'file or directory has', 'files and directories have')} another owner or mode than in production; production's owner has lost no access`,
+  'symlinks-not-compared': ({ subject, files }: InMount) =>
+    `${subject}: ${count(files, 'symlink is', 'symlinks are')} not compared with production: a restore from a bucket or another remote directory has no symlinks`,
   'production-mount-not-fully-listed': ({ subject, reason }: { subject: string; reason: string }) =>
     `${subject} is not fully compared with production: ${reason}`,
   'production-mount-not-listed': ({ reason }: { reason: string }) => reason,
@@ -71,8 +124,13 @@ export const nameOfMountCheck = (mount: string): string =>
 export const MOUNT_DOES_NOT_PROVE =
   "that each file has production's contents: only a sample is compared by hash";
 
-export const describeComparedFiles = (files: number, hashed: number): string =>
-  `compared ${count(files, 'file')} with production, ${hashed} of them by hash`;
+export const UNSTORED_SYMLINKS = 'symlinks, which a restore from a remote directory does not have';
+
+export const describeComparedFiles = (files: number, hashed: number, withoutOwner: number): string =>
+  `compared ${count(files, 'file')} with production, ${hashed} of them by hash` +
+  (withoutOwner === 0
+    ? ''
+    : `; the owners of ${withoutOwner} were not compared, because this kind of restore does not list them`);
 
 /** For a mount that several nodes have. */
 export const onNode = (text: string, node: string): string => `${text} (node ${node})`;

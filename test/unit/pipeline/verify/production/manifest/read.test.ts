@@ -58,7 +58,7 @@ test.for([
 });
 
 test("tells a newer format from an application's manifest", async () => {
-  await expect(read(text.replace('manifest":1', 'manifest":2'))).rejects.toThrow('has the newer format 2');
+  await expect(read(text.replace('manifest":2', 'manifest":3'))).rejects.toThrow('has the newer format 3');
   for (const other of ['{"name":"app"}', '[{"Config":"a.json"}]', '[]'])
     await expect(read(other)).rejects.toMatchObject({ code: 'no-manifest' });
 });
