@@ -19,7 +19,7 @@ beforeAll(async () => {
       web: { ...idle, volumes: ['data:/data'] },
       backup: {
         ...idle,
-        command: 'cp -a /data /backups/monday',
+        command: 'cp -av /data /backups/monday',
         secrets: ['token'],
         volumes: ['data:/data:ro', 'backups:/backups'],
         deploy: { replicas: 0 },
@@ -63,6 +63,12 @@ beforeAll(async () => {
 
 test('runs a service without replicas once, and a global service on each node', () => {
   expect(reports.good.verdict, reports.good.reason).toBe('recovered');
+});
+
+test('keeps the output of each task that exits with code 0', () => {
+  const [first, ...global] = reports.good.job?.outputs ?? [];
+  expect(first?.output).toContain('/backups/monday/order');
+  expect(global.map(({ node }) => node).sort()).toEqual(['manager-1', 'worker-1']);
 });
 
 test('a job that hangs is not recovered, with its output and without its secret', () => {

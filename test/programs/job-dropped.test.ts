@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { findDropped } from '../../src/drill-kinds/backup-job/dropped.ts';
-import type { Aspect } from '../../src/model/aspect.ts';
+import { type Aspect, FILE_ATTRIBUTES } from '../../src/model/aspect.ts';
 import { collectStore } from '../../src/pipeline/backup/storage/collect.ts';
 import type { InDirectory } from '../../src/pipeline/backup/storage/directories.ts';
 import { type PlannedStore, planStorage } from '../../src/pipeline/backup/storage/plan-storage.ts';
@@ -38,27 +38,28 @@ ln plain twin; ln -s /etc/hostname link; mkfifo pipe
 chown -hR 33:34 .; chmod 750 .; chmod 640 plain
 setfattr -n user.note -v 0xff00fe . noted; setcap cap_net_bind_service+ep capable; setfacl -m u:1234:rw . shared`;
 
-/** Each prints one aspect of the seeded files. */
-const PROBES = {
-  owner: 'stat -c %u:%g plain',
-  mode: 'stat -c %a plain',
-  'symbolic links': 'readlink link',
-  'hard links': 'stat -c %h plain',
-  FIFOs: 'stat -c %F pipe',
-  'extended attributes': 'getfattr -e hex -n user.note noted',
-  'file capabilities': 'getcap capable',
-  ACLs: 'getfacl -n --omit-header shared',
-  'root directory': 'stat -c "%u:%g %a" .',
-} satisfies Partial<Record<Aspect, string>>;
-type Probed = keyof typeof PROBES;
+/** Each prints one aspect of the seeded files, or of their root directory. */
+const PROBES: readonly (readonly [path: string, Aspect, command: string])[] = [
+  ['plain', 'owner', 'stat -c %u:%g'],
+  ['plain', 'mode', 'stat -c %a'],
+  ['plain', 'hard links', 'stat -c %h'],
+  ['link', 'symbolic links', 'readlink'],
+  ['pipe', 'FIFOs', 'stat -c %F'],
+  ['noted', 'extended attributes', 'getfattr -e hex -n user.note'],
+  ['capable', 'file capabilities', 'getcap'],
+  ['shared', 'ACLs', 'getfacl -n --omit-header'],
+  ['.', 'owner', 'stat -c %u:%g'],
+  ['.', 'mode', 'stat -c %a'],
+  ['.', 'extended attributes', 'getfattr -e hex -n user.note'],
+  ['.', 'ACLs', 'getfacl -n --omit-header'],
+];
 
-async function listLost(volume: string): Promise<Probed[]> {
-  const differs = async (probe: string): Promise<boolean> =>
-    (await run(`(${probe}) || true`, join(home, 'data'))) !== (await run(`(${probe}) || true`, volume));
-  const lost: Probed[] = [];
-  for (const [aspect, probe] of Object.entries(PROBES)) if (await differs(probe)) lost.push(aspect as Probed);
-  if (!lost.includes('extended attributes') && (await differs('getfattr -d -m - -e hex .')))
-    lost.push('root directory');
+async function listLost(volume: string): Promise<string[]> {
+  const lost: string[] = [];
+  for (const [path, aspect, command] of PROBES) {
+    const probe = (directory: string): Promise<string> => run(`${command} ${path} || true`, directory);
+    if ((await probe(join(home, 'data'))) !== (await probe(volume))) lost.push(`${path}: ${aspect}`);
+  }
   return lost;
 }
 
@@ -129,15 +130,16 @@ describe('a good backup', needs('GNU tar', 'root', 'attributes', 'restic', 'borg
     const node = await createDirectory();
     await run(job[1], node);
     // What the format has no place for is the job's loss.
-    const ofFormat: readonly Probed[] =
-      name === 'a zip' ? ['hard links', 'FIFOs', 'extended attributes', 'file capabilities', 'ACLs'] : [];
+    const ofFormat: readonly Aspect[] = name === 'a zip' ? ['hard links', 'FIFOs', ...FILE_ATTRIBUTES] : [];
     for (const mode of [{}, { isRoot: false, isLocal: false }]) {
       const { volume, dropped } = await restore(job, node, mode);
-      const declared = dropped('data').filter((one) => one in PROBES);
-      expect(new Set(await listLost(volume)), JSON.stringify(mode)).toEqual(
-        new Set([...declared, ...ofFormat]),
+      const declared = PROBES.filter(([path, aspect]) =>
+        [...dropped('data', path), ...ofFormat].includes(aspect),
       );
-      expect(dropped('other')).toEqual([]);
+      expect(await listLost(volume), JSON.stringify(mode)).toEqual(
+        declared.map(([path, aspect]) => `${path}: ${aspect}`),
+      );
+      expect(dropped('other', 'plain')).toEqual([]);
     }
   });
 
@@ -145,9 +147,9 @@ describe('a good backup', needs('GNU tar', 'root', 'attributes', 'restic', 'borg
     const node = await createDirectory();
     await run(`cp -a ${home}/data monday; ln -s /nas/monday latest`, node);
     const job = ['directory', '', '/latest'] as const;
-    expect((await restore(job, node, {})).dropped('data')).toEqual([]);
+    expect((await restore(job, node, {})).dropped('data', 'link')).toEqual([]);
     await run('ln -sf /nas/releases/1 monday/link', node);
-    expect((await restore(job, node, {})).dropped('data')).toEqual(['symbolic links']);
+    expect((await restore(job, node, {})).dropped('data', 'link')).toEqual(['symbolic links']);
   });
 });
 
@@ -157,9 +159,12 @@ test('a dump says nothing about access to its mount, unless the other files are 
     target: { kind: 'files', source: 'data', from: { archives: '/mnt/nas' } },
     item: { kind: 'directory' },
   } as StoredTarget;
-  expect(findDropped([dump], () => true)('data')).toEqual(
-    expect.arrayContaining(['owner', 'mode', 'root directory']),
-  );
-  expect(findDropped([dump], () => true)('other')).toEqual([]);
-  expect(findDropped([dump, files], () => true)('data')).toEqual([]);
+  const alone = findDropped([dump], () => true);
+  expect(alone('data', '.')).toContain('root directory');
+  expect(alone('other', '.')).toEqual([]);
+  const withFiles = findDropped([dump, files], () => true);
+  expect(withFiles('data', 'app.db')).toContain('owner');
+  expect(withFiles('data', '.')).toEqual([]);
+  const amongFiles = { target: { ...dump.target, isAmongFiles: true } } as StoredTarget;
+  expect(findDropped([amongFiles, files], () => true)('data', 'app.db')).toEqual([]);
 });

@@ -1,4 +1,5 @@
 // What the job's backup may contain, but the drill's own copy or restore leaves out. The comparison must not blame the job for it.
+import { posix } from 'node:path';
 import { type Aspect, FILE_ATTRIBUTES } from '../../model/aspect.ts';
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import type { FilesTarget } from '../../project/drill-file/targets.ts';
@@ -7,47 +8,58 @@ import { storeKindOf } from '../../sources/kinds.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { iterate } from '../../support/backports/backports.ts';
 
-/** @param source of a mount: the full name of a volume, or the path of a bind mount */
-export type Dropped = (source: string) => readonly Aspect[];
+/** @param source of a mount: the full name of a volume, or the path of a bind mount @param path in the mount; `.` is its root. Default: an ordinary file */
+export type Dropped = (source: string, path?: string) => readonly Aspect[];
 
 /** A dump has only the contents of its database file. The restore decides who owns that file and the mount. */
 const OF_DUMP: readonly Aspect[] = ['owner', 'mode', 'root directory', ...FILE_ATTRIBUTES];
 
 /** @param isLocal whether restic and borg can write into the mount themselves, which takes a volume of a lab on this machine */
-export const findDropped =
-  (stored: readonly StoredTarget[], isLocal: (source: string) => boolean): Dropped =>
-  (source) => {
-    const files = stored.flatMap(({ target, ...one }) => {
-      if (target.kind !== 'files') return [];
-      // Nothing says which of its files a runbook restores to which mount.
-      const isOfMount = target.forRunbook !== undefined || target.source === source;
-      return isOfMount ? { ...one, target } : [];
-    });
-    const hasDump = stored.some(
-      ({ target }) =>
-        target.kind === 'dump' &&
-        target.file &&
-        [target.file.volume, `${target.file.volume}/${target.file.path}`].includes(source),
+export function findDropped(stored: readonly StoredTarget[], isLocal: (source: string) => boolean): Dropped {
+  const ofFiles = stored.flatMap(({ target, ...one }) =>
+    target.kind === 'files' ? { target, ...droppedFrom({ ...one, target }, isLocal(target.source)) } : [],
+  );
+  // A file that is also among the restored files keeps what they gave it.
+  const dumps = stored.flatMap(({ target }) =>
+    target.kind === 'dump' && target.file && !target.isAmongFiles ? target.file : [],
+  );
+  return (source, path) => {
+    // Nothing says which of its files a runbook restores to which mount.
+    const own = ofFiles.filter(({ target }) => target.forRunbook !== undefined || target.source === source);
+    const isOfDump = dumps.some((file) =>
+      file.volume === source
+        ? own.length === 0 || file.path === path
+        : posix.join(file.volume, file.path) === source,
     );
-    if (files.length === 0) return hasDump ? OF_DUMP : [];
-    return [...new Set(files.flatMap((one) => droppedFrom(one, isLocal(source))))];
+    if (isOfDump) return OF_DUMP;
+    return own.flatMap(({ all, ofRoot = [] }) => (path === '.' ? [...all, ...ofRoot] : all));
   };
+}
 
-function droppedFrom({ target, item, mounted }: StoredTarget<FilesTarget>, isLocal: boolean): Aspect[] {
+interface Losses {
+  readonly all: readonly Aspect[];
+  /** In addition, of the root directory. */
+  readonly ofRoot?: readonly Aspect[];
+}
+
+const NONE: Losses = { all: [] };
+
+function droppedFrom({ target, item, mounted }: StoredTarget<FilesTarget>, isLocal: boolean): Losses {
   const { from, forRunbook } = target;
   const { field } = storeKindOf(from);
-  const collected = collectedOf(from);
   const isInTar = field === 'archives' || item.location?.tar !== undefined;
+  const collected = isInTar || field !== 'directory' ? undefined : collectedOf(from);
+  const ofCopy = collected ? droppedFromCopy(collected, item) : [];
   // The runbook's copy of a borg repository is made with `borg export-tar`.
-  if (forRunbook?.isRepository) return field === 'borg' ? [...FILE_ATTRIBUTES] : [];
-  if (mounted) return forRunbook ? [] : [...FILE_ATTRIBUTES, ...(isInTar ? [] : (collected?.dropped ?? []))];
+  if (forRunbook?.isRepository) return field === 'borg' ? { all: FILE_ATTRIBUTES } : NONE;
+  if (mounted) return forRunbook ? NONE : { all: [...FILE_ATTRIBUTES, ...ofCopy] };
   // A tar is unpacked on the node, as root.
-  if (item.kind === 'file' || isInTar) return [];
-  if (item.restoreTo && isLocal && !forRunbook) return [];
-  if (field === 'borg') return [...FILE_ATTRIBUTES];
+  if (item.kind === 'file' || isInTar) return NONE;
+  if (item.restoreTo && isLocal && !forRunbook) return NONE;
+  if (field === 'borg') return { all: FILE_ATTRIBUTES };
   // `restic dump` has no entry for the directory itself, so only its owner and mode are restored.
-  if (field === 'restic') return ['hard links', 'FIFOs', 'devices', 'root directory'];
-  return collected ? droppedFromCopy(collected, item) : [];
+  if (field === 'restic') return { all: ['hard links', 'FIFOs', 'devices'], ofRoot: FILE_ATTRIBUTES };
+  return { all: ofCopy };
 }
 
 function droppedFromCopy({ dropped, rewrittenLinks }: Collected, { entries }: StoredItem): Aspect[] {

@@ -701,9 +701,9 @@ test.for(['job', 'TypeScript'])(
     const remarked = { findings: [{ is: 'remark', text: 'the owner of 2 tables differs' }] } as const;
     const { job, ...rest } = buildReport(jobSample(remarked, remarked));
     const report = kind === 'job' ? { ...rest, job } : rest;
-    const terminal = formatDrill(report as Report, PLAIN).join('\n');
+    const terminal = formatDrill(report, PLAIN).join('\n');
     expect(terminal).toMatch(/^recovered: [^]*\n {2}warnings:\n {4}- the owner of 2 tables differs/);
-    const [first = '', details = ''] = renderReport(report as Report).split('</header>');
+    const [first = '', details = ''] = renderReport(report).split('</header>');
     expect(first).toMatch(/Warnings<[^]*the owner of 2 tables differs/);
     expect(first).not.toContain('Check whether production');
     for (const text of [terminal, first, details]) expect(text.split('2 tables differs')).toHaveLength(2);

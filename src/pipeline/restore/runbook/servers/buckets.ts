@@ -109,7 +109,7 @@ export async function openBuckets(
       async download() {
         const printed = await exec(['python3', '-', bucket, path], readScript('buckets-read.py'));
         return printed.includes('has-owners')
-          ? ['owner', 'mode', 'root directory', 'extended attributes']
+          ? ['owner', 'mode', 'set-uid bits', 'root directory', 'extended attributes']
           : [];
       },
     }),
