@@ -148,6 +148,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   'own-backup-more': { when: 'friday', files: ['own-backup/more/**/*'], workers: 1 },
   // Dumps and archives with options that a seed draws; each must be restored as with its own tool.
   options: { when: 'friday', files: ['options/**/*'], workers: 2, limit: 60 },
+  // PostgreSQL's regression database and what real migrations create: a plain dump and restore passes both kinds of drill.
+  'conformance-real': { when: 'friday', files: ['conformance/real/*'], workers: 1 },
   // Projects of `docker compose` in several shapes, with whole backups and with broken ones.
   compose: { when: 'saturday', files: ['compose/*'], workers: 1 },
   // Restore scripts and pages in the shape of public ones, as they are and with a mistake.
