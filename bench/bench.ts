@@ -6,6 +6,7 @@ import { usage } from '../src/support/errors.ts';
 import { application } from './application/application.ts';
 import { contents } from './contents/contents.ts';
 import { commits } from './commits.ts';
+import { comparison } from './comparison/comparison.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
 import { drill } from './drill.ts';
 import { example } from './example.ts';
@@ -39,6 +40,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   application,
   contents,
   commits,
+  comparison,
   example,
   growth,
   init,
@@ -54,6 +56,7 @@ const ONLY_BY_NAME = [
   'application',
   'copies',
   'commits',
+  'comparison',
   'example',
   'growth',
   'init',
