@@ -65,7 +65,7 @@ const LIBRARY = {
   [METHODS]: { may: [...BASICS, 'lab/containers', 'databases', 'lab/vault', 'swarm-backup'] },
   'pipeline/destroy': { may: [...BASICS, 'databases', 'lab/vault'] },
   'pipeline/restore/recoveries': { may: [...BASICS, 'databases', 'lab/vault'] },
-  [BASELINE]: { may: [...BASICS, 'lab/vault'] },
+  [BASELINE]: { may: [...BASICS, 'databases', 'lab/vault'] },
   'drill-kinds/scenario/operator': { may: [...BASICS, 'lab/containers', 'lab/vault'] },
 
   [TRENDS]: { may: ['support', 'model'] },

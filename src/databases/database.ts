@@ -6,6 +6,7 @@ import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
 import type { LiveTable } from './common/live-count.ts';
+import type { Advise } from './common/reading.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Described, Variables } from './described.ts';
 import type { Dumps } from './dumps.ts';
@@ -62,10 +63,11 @@ export interface EmbeddedDatabase {
   /** Whether its own tool has written these statements. */
   isDump(dump: Dump): boolean;
   /**
-   * Returns the source of a Python module with `MAGIC` (the first bytes of a file), `SUFFIXES` (its auxiliary files) and `digests(path)`,
-   * which yields each `Digest`, and raises `ValueError` if the file is unreadable.
+   * Returns the source of a Python module with `MAGIC` (the first bytes of a file), `SUFFIXES` (its auxiliary files) and `lines(path)`,
+   * which yields what a `Reading` takes, and raises `ValueError` if the file is unreadable.
    */
   digestModule(): string;
+  readonly advise: Advise;
   /** @param path relative to the volume */
   openRows(volume: Volume, path: string): RowSource;
 }

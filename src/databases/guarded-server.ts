@@ -24,13 +24,11 @@ export function guarded(sql: SqlServer): SqlServer {
     count: own('count the rows', sql.count),
     checkIntegrity: own('check the database files', sql.checkIntegrity),
     openRows: own('read the rows', sql.openRows),
-    openDigests: own('read the rows', sql.openDigests),
+    openData: own('read the rows', sql.openData),
     listAccounts: own('list the accounts', sql.listAccounts),
     ...(sql.makeRoom && { makeRoom: own('empty the new database', sql.makeRoom) }),
     query: signedIn(sql.query),
     load: signedIn(sql.load),
-    readContents: signedIn(sql.readContents),
-    readPasswords: signedIn(sql.readPasswords),
     startClient: signedIn(sql.startClient),
   };
 }

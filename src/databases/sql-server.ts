@@ -5,11 +5,9 @@ import type { ServiceRef } from '../lab/containers/task.ts';
 import type { ContainerProcess } from '../lab/engine/start-process.ts';
 import type { Counted } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
-import type { Objects } from '../lab/swarm/inventory.ts';
-import type { DatabaseContents } from './common/contents.ts';
-import type { DigestSource } from './common/digests.ts';
 import type { Integrity } from './common/integrity.ts';
 import type { LiveLimits, LiveServer } from './common/live-count.ts';
+import type { DataSource } from './common/reading.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Variables } from './described.ts';
 import type { Loaded } from './dumps.ts';
@@ -50,7 +48,8 @@ export interface SqlServer {
   readonly checkIntegrity: (service: ServiceRef, deadline: number) => Promise<Integrity>;
   /** Returns all its databases. */
   readonly openRows: (service: ServiceRef) => Promise<RowSource[]>;
-  readonly openDigests: (service: ServiceRef) => Promise<DigestSource>;
+  /** For the exact comparison. */
+  readonly openData: (service: ServiceRef) => Promise<DataSource>;
   /** Returns each account by its name, as an application in another container finds it. */
   readonly listAccounts: (service: ServiceRef) => Promise<ReadonlyMap<string, AccountState>>;
   /** Removes what the image has put into the database, if a dump can't be loaded beside it. */
@@ -61,16 +60,8 @@ export interface SqlServer {
   /** @param roles for a database whose dumps have them apart @throws DrillError a finding with the server's own reason */
   readonly load: (server: ServerRef, dump: Readable, roles: Readable | undefined) => Promise<Loaded>;
 
-  /** Reads what a drill in TypeScript compares. */
-  readonly readContents: (account: SqlAccount) => Promise<DatabaseContents>;
-  /** What `readContents` leaves out of the schema. */
+  /** What `openData` leaves out of the schema. */
   readonly notCompared: string;
-  /** Removes the hashes, whose salts differ on each new server. Keeps whether an account has a password. */
-  withoutPasswords(grants: Objects): Objects;
-  /** Renames objects and their fields for messages, if the server's own names are cryptic. */
-  readonly withPlainNames?: (objects: Objects) => Objects;
-  /** Returns the accounts that have a password, by name. */
-  readonly readPasswords: (account: SqlAccount) => Promise<ReadonlyMap<string, PasswordHash>>;
   /** For the records of a drill: its name, and the statements that create it unless it is there. */
   readonly ownTable: { readonly name: string; readonly create: string };
   /** Starts a client that reads statements from its input, and ends when one fails. */
@@ -109,12 +100,6 @@ export interface SqlAccount extends ServiceRef {
 
 /** `ready` does not say that an application has the right password. */
 export type AccountState = 'ready' | 'no password' | 'no login';
-
-export interface PasswordHash {
-  /** A keyed digest of the hash, which cannot be used to guess the password. */
-  readonly digest: string;
-  readonly matches: (password: string) => boolean;
-}
 
 export interface SqlClient {
   readonly running: ContainerProcess;

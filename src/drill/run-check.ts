@@ -25,7 +25,8 @@ import { found } from './wording.ts';
 
 const SHOWN_DIFFERENCES = 50;
 
-const observe = async (check: Check, isLast: boolean): Promise<Observation> => check.observe({ isLast });
+const observe = async (check: Check, isLast: boolean): Promise<Observation> =>
+  check.observe({ isLast, ...(check.mustDiffer && { mustDiffer: true }) });
 
 /** For the checks of a stored backup, which say what they have found: one that ends with an error has found nothing. */
 export const observeOwn: typeof observe = (check, isLast) =>

@@ -32,16 +32,17 @@ export const DATABASE_RULES = {
     'rabbitmq/rabbitmq.ts',
     'valkey/valkey.ts',
   ),
-  /** All rows and objects, for a TypeScript drill's baseline. */
-  contents: ofDatabases('common/contents.ts', 'postgres/compare/', 'mariadb/objects.ts'),
-  /** A digest of each row and object, for a backup job's baseline. */
-  digests: ofDatabases(
-    'common/digests.ts',
-    'postgres/digests.ts',
+  /** All rows, definitions and privileges, for the exact comparison. */
+  items: ofDatabases(
+    'common/reading.ts',
+    'common/row-digests.ts',
+    'postgres/compare/',
+    'postgres/data-source.ts',
     'postgres/definitions.ts',
-    'mariadb/digests.ts',
-    'mariadb/catalog.ts',
-    'mariadb/definitions.ts',
+    'postgres/passwords.ts',
+    'mariadb/compare/',
+    'mariadb/data-source.ts',
+    'mariadb/password-hash.ts',
     'sqlite/sqlite-digests.py',
     'valkey/read-keys.ts',
   ),
@@ -59,20 +60,31 @@ export const DATABASE_RULES = {
   logins: ofDatabases('postgres/roles.ts', 'postgres/passwords.ts', 'mariadb/password-hash.ts'),
 };
 
+const ofBaseline = (...paths: string[]): string[] => paths.map((path) => `pipeline/verify/baseline/${path}`);
+
+/** The files of `src/` with the rules of the exact comparison. */
+export const COMPARISON_RULES = {
+  files: [...ofBaseline('compare/', 'files/'), 'model/access.ts'],
+  databases: [
+    ...ofBaseline('compare/', 'stack/logins.ts', 'stack/read-databases.ts'),
+    ...DATABASE_RULES.items,
+  ],
+};
+
+const OF_STACK_DATABASES = [
+  ...ofBaseline('stack/stack-database.ts', 'stack/database-checks.ts'),
+  ...COMPARISON_RULES.databases,
+];
+
 /**
  * The kinds that compare with a drill's own baseline or vault, each with the files and folders of `src/` that have its rule. After a change
  * to them, `npm run controls` has to test it again. Checks of a stored backup are in `pipeline/verify/checks/table.ts`.
  */
 export const CHECK_RULES = {
-  'rows-match': ['pipeline/verify/baseline/stack/stack-database.ts', ...DATABASE_RULES.contents],
-  'schema-matches': ['pipeline/verify/baseline/stack/stack-database.ts', ...DATABASE_RULES.contents],
-  'grants-match': [
-    'pipeline/verify/baseline/stack/passwords.ts',
-    ...DATABASE_RULES.logins,
-    'pipeline/verify/baseline/stack/stack-database.ts',
-    ...DATABASE_RULES.contents,
-  ],
-  'files-match': ['pipeline/verify/baseline/files/'],
+  'rows-match': OF_STACK_DATABASES,
+  'schema-matches': OF_STACK_DATABASES,
+  'grants-match': OF_STACK_DATABASES,
+  'files-match': COMPARISON_RULES.files,
   'vault-isolated': ['pipeline/verify/baseline/vault/isolation.ts'],
 } as const;
 

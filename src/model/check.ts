@@ -71,8 +71,12 @@ export type Observation =
       readonly message?: Message;
     };
 
-/** For an automatic check that does not apply to this application. */
-export const notChecked = (reason: string): Observation => ({ unproven: reason, isOpen: true });
+export interface Situation {
+  /** Whether nothing comes after the check, so that what it has stopped may stay stopped. */
+  readonly isLast: boolean;
+  /** Whether `checks.mustDiffer` has turned it round. Files and databases are then compared strictly. */
+  readonly mustDiffer?: boolean | undefined;
+}
 
 /** A comparison of the restored swarm with the baseline or with an expectation. */
 export interface Check {
@@ -101,11 +105,8 @@ export interface Check {
   readonly disrupts?: boolean;
   /** Whether it passes if it finds differences, and fails if all is equal. `checks.mustDiffer` sets it. Default false. */
   readonly mustDiffer?: boolean;
-  /**
-   * Compares, and returns what it saw. One that throws a finding fails; with any other error it is unproven.
-   * @param situation `isLast`: nothing comes after it, so what it has stopped may stay stopped
-   */
-  observe(situation?: { readonly isLast: boolean }): Promise<Observation>;
+  /** Compares, and returns what it saw. One that throws a finding fails; with any other error it is unproven. */
+  observe(situation?: Situation): Promise<Observation>;
 }
 
 /** What a check found. */

@@ -167,7 +167,6 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
   const { db, deploy } = CASES[name];
   let report: Report;
   const resultOf = (check: string) => report.checks.find((one) => one.name === check);
-  const differencesOf = (check: string): string => resultOf(check)?.differences.join('\n') ?? '';
   const findingsOf = (check: string) => reasonsOf(resultOf(check));
 
   beforeAll(async () => {
@@ -224,15 +223,20 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
     '%sfinds each fault',
     (prefix) => {
       const faults = {
-        'db: roles and grants match': /shop.* no longer accepts the password/,
-        './uploads: files match': /tulip\.jpg is missing/,
-        'web:/etc/apt: files match': /unexpected file or directory: "new"/,
-        './site: files match': /^css\/main\.css: /,
-        './motd.txt: files match': /^the mounted file: /,
-        'sessions: keys match': /1 key is missing, and 1 key has a different value than before the backup/,
+        'db: roles and grants match': {
+          code: 'password-rejected',
+          params: { account: expect.stringContaining('shop') },
+        },
+        './uploads: files match': { code: 'files-missing', params: { names: ['tulip.jpg'] } },
+        'web:/etc/apt: files match': { code: 'files-added', params: { names: ['new'] } },
+        './site: files match': { code: 'files-changed', params: { names: ['css/main.css'] } },
+        './motd.txt: files match': { code: 'files-changed', params: { names: ['the mounted file'] } },
       };
-      for (const [check, fault] of Object.entries(faults))
-        expect(differencesOf(prefix + check)).toMatch(fault);
+      for (const [check, fault] of Object.entries(faults)) expectFinding(findingsOf(prefix + check), fault);
+      expect(findingsOf(`${prefix}sessions: keys match`)).toMatchObject([
+        { code: 'rows-lost', params: { rows: 1 } },
+        { code: 'rows-changed', params: { rows: 1 } },
+      ]);
       const inventory = findingsOf(`${prefix}inventory matches`);
       if (deploy) {
         expectFinding(inventory, changedField(/\.Env$/));

@@ -366,6 +366,11 @@ describe('fails', () => {
       await files.node.startTool({
         argv: ['python3', '-c', `${hook}\n${program}`],
         volumes: { files: '/data' },
+        input: JSON.stringify({
+          mounts: [{ root: '/data', excluded: [], included: [] }],
+          modules: [],
+          isLive: false,
+        }),
       }),
     );
 

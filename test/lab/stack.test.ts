@@ -53,7 +53,7 @@ afterAll(() => scope[Symbol.asyncDispose]());
 
 /** Returns what each check found that did not pass: its findings, or its texts if they have no code. */
 async function failures(on = app, before = baseline): Promise<Record<string, readonly unknown[]>> {
-  const results = await Promise.all(on.checks(before).map((check) => runCheck(check)));
+  const results = await Promise.all(on.checks(before, { strict: true }).map((check) => runCheck(check)));
   return Object.fromEntries(
     results
       .filter(({ result }) => result !== 'pass')
@@ -63,6 +63,9 @@ async function failures(on = app, before = baseline): Promise<Record<string, rea
       ]),
   );
 }
+
+const missing = (entry: string): unknown =>
+  expect.objectContaining({ code: 'entry-missing', params: { entry, within: 0 } });
 
 test('keeps its own records, and compares everything else', async () => {
   const ids = Array.from({ length: 17 }, (_, index) => `late-${String(index).padStart(16, '0')}`);
@@ -76,31 +79,35 @@ test.for([
     what: 'a row was changed',
     damage: () => sql(app, 'UPDATE orders SET total = 0 WHERE id = 7'),
     repair: () => sql(app, 'UPDATE orders SET total = 7 WHERE id = 7'),
-    found: { 'db: rows match': ['table orders has the expected 500 rows, but some values have changed'] },
+    found: { 'db: rows match': [{ code: 'rows-changed', params: { table: 'orders', rows: 1, of: 500 } }] },
   },
   {
     what: 'an index is missing',
     damage: () => sql(app, 'DROP INDEX orders_of'),
     repair: () => sql(app, 'CREATE INDEX orders_of ON orders (buyer)'),
-    found: { 'db: schema matches': expect.arrayContaining(['schema: relation public.orders_of is missing']) },
+    found: { 'db: schema matches': [{ code: 'definition-missing', params: { name: 'index orders_of' } }] },
   },
   {
     what: 'a role is missing',
     damage: () => sql(app, 'DROP OWNED BY reporting; DROP ROLE reporting'),
     repair: () => sql(app, 'CREATE ROLE reporting; GRANT SELECT ON orders TO reporting'),
     found: {
-      'db: roles and grants match': expect.arrayContaining(['access: role reporting is missing']),
+      'db: roles and grants match': [
+        { code: 'grants-changed', params: { names: expect.arrayContaining(['role reporting']) } },
+      ],
     },
   },
   {
     what: 'a file is missing',
     damage: () => inUploads(app, 'cp -a . /tmp/kept; rm 2026/tulip.jpg'),
     repair: () => inUploads(app, 'cp -a /tmp/kept/. .'),
-    found: { 'uploads: files match': expect.arrayContaining(['2026/tulip.jpg is missing']) },
+    found: { 'uploads: files match': expect.arrayContaining([missing('2026/tulip.jpg')]) },
   },
 ] as const)('sees that $what', async ({ damage, repair, found }) => {
   await damage();
-  expect(await failures()).toEqual(found);
+  const seen = await failures();
+  expect(Object.keys(seen)).toEqual(Object.keys(found));
+  expect(seen).toMatchObject(found);
   await repair();
   expect(await failures()).toEqual({});
 });
@@ -141,7 +148,7 @@ test('sees that a service was moved to a node without its data', async () => {
   await operator.activateNode(swarm, home.name);
   await swarm.converged();
   expect(await observed()).toEqual({
-    'uploads: files match': expect.arrayContaining(['tulip.jpg is missing']),
+    'uploads: files match': expect.arrayContaining([missing('tulip.jpg')]),
     'inventory matches': [
       expect.objectContaining({
         code: 'inventory-object-unexpected',

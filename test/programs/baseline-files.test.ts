@@ -1,16 +1,16 @@
-// The comparison of a backup job drill, on real files and SQLite databases.
+// What only a backup job drill has, on real files and SQLite databases: markers, copies on several nodes, changes during the job, runbooks.
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { runCheck } from '../../src/drill/run-check.ts';
 import { baselineChecks, survivingMarkers } from '../../src/pipeline/verify/baseline/job/checks.ts';
 import type { Mount } from '../../src/pipeline/verify/baseline/job/data-set.ts';
-import { MARKER_PREFIX, readMounts } from '../../src/pipeline/verify/baseline/job/read-mounts.ts';
+import { MARKER_PREFIX, readMounts } from '../../src/pipeline/verify/baseline/files/manifest.ts';
 import type { Snapshot } from '../../src/pipeline/verify/baseline/job/snapshot.ts';
+import { nodeWithVolumesIn } from '../conformance/support/tool-containers.ts';
 import { needs } from '../support/needs.ts';
 
 /** The scripts see a directory for each node: `a` and `b` before the disaster, `new` after it. */
@@ -33,11 +33,10 @@ async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], has
   onTestFinished(() => rm(cwd, { recursive: true }));
   const read = async (names: readonly string[]): Promise<Snapshot> => {
     const mounts = names
-      .map((node) => ({ node, source: 'data', root: join(cwd, node), excluded: [] }))
-      .filter(({ root }) => existsSync(root));
-    const copies = await readMounts(mounts, cwd, ([program = '', ...args], input, take) =>
-      take(Readable.from(execFileSync(program, args, { input, maxBuffer: 2 ** 26 }), { objectMode: false })),
-    );
+      .filter((name) => existsSync(join(cwd, name)))
+      .map((name) => ({ name, excluded: [] }));
+    const read = await readMounts(nodeWithVolumesIn(cwd), mounts, { withDatabases: true, isLive: true });
+    const copies = read.map((files, at) => ({ source: 'data', node: mounts[at]?.name ?? '', files }));
     return { copies, servers: new Map() };
   };
   execFileSync(
@@ -48,18 +47,9 @@ async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], has
   const before = await read(nodes);
   execFileSync('sh', ['-ec', job], { cwd });
   const [after, restored] = [await read(nodes), await read(['new'])];
-  const mount: Mount = {
-    name: 'data',
-    source: 'data',
-    kind: 'volume',
-    service: 'web',
-    path: '/data',
-    excluded: [],
-    nodes,
-    hasTarget,
-  };
+  const mount = { name: 'data', source: 'data', place: { kind: 'volume' }, nodes, hasTarget } as Mount;
   const checks = baselineChecks({
-    data: { mounts: [mount], servers: [] },
+    data: { mounts: [mount], servers: [], logins: { passwords: new Map(), words: new Set() } },
     before,
     after,
     restored,
@@ -70,7 +60,7 @@ async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], has
   return { results, restored, problems: results.filter(({ result }) => result !== 'pass') };
 }
 
-describe('the baseline of a mount', needs('python3', 'sqlite3'), () => {
+describe('the baseline of a mount', needs('root', 'unshare', 'python3', 'sqlite3'), () => {
   test.for<[string, Case]>([
     ['an empty volume with its marker', { seed: '', job: COPY }],
     ['a copy without hidden files and empty directories', { job: 'mkdir new; cp -a a/* new; rmdir new/tmp' }],
@@ -117,12 +107,15 @@ describe('the baseline of a mount', needs('python3', 'sqlite3'), () => {
     ['lacks 1 of 2 rows of table tags', inDatabase('DELETE FROM tags WHERE rowid = 1')],
     ['changed 1 of 3 rows of table notes', inDatabase("UPDATE notes SET body = '?' WHERE id = 1")],
     ['sequence of notes', inDatabase('UPDATE sqlite_sequence SET seq = 1')],
-    ['database is unreadable', { seed: SQLITE, job: `${COPY}; rm new/app.db-*; truncate -s 50 new/app.db` }],
     [
-      'lacks 1 of 25000 rows',
+      'database data/app.db is unreadable',
+      { seed: SQLITE, job: `${COPY}; rm new/app.db-*; truncate -s 50 new/app.db` },
+    ],
+    [
+      'lacks 1 of 60000 rows',
       {
         ...inDatabase('DELETE FROM big WHERE value = 7'),
-        seed: 'sqlite3 a/app.db "CREATE TABLE big AS SELECT value FROM generate_series(1, 25000)"',
+        seed: 'sqlite3 a/app.db "CREATE TABLE big AS SELECT value FROM generate_series(1, 60000)"',
       },
     ],
   ])('reports "%s"', async ([sentence, one]) => {

@@ -63,13 +63,13 @@ for (const kind of Object.keys(SERVERS) as LocalKind[]) {
       const targets = findTargets({ restore: { db: entry }, from: { directory } }, stacks);
       const data = await findDataSet(session, { targets, storagePaths: [] });
       await writeMarker(session, data, 'first');
-      const before = await readSnapshot(session, data, directory);
+      const before = await readSnapshot(session, data);
       const [complete, partial] = [run([...dump, 'shop']), run([...dump, exclude, 'shop'])];
       await writeMarker(session, data, 'late');
       const restore = async (sql: string): Promise<string[]> => {
         run([...client, system], 'DROP DATABASE shop; CREATE DATABASE shop;');
         run([...client, 'shop'], sql);
-        const restored = await readSnapshot(session, data, directory);
+        const restored = await readSnapshot(session, data);
         const checks = baselineChecks({
           data,
           before,

@@ -1,5 +1,12 @@
 // Tests state what a check found by code and parameters. Only test/unit/wording.test.ts knows the sentences.
-import type { FindingMaker, ParamsOf, Reason, Wording } from '../../src/model/finding.ts';
+import {
+  type FindingMaker,
+  type ParamsOf,
+  type Reason,
+  toMessage,
+  wholeOf,
+  type Wording,
+} from '../../src/model/finding.ts';
 
 interface WithReasons {
   readonly reasons?: readonly Omit<Reason, 'params'>[] | undefined;
@@ -18,6 +25,9 @@ export const reasonsOf = (source: Source): Reason[] =>
         reasons.filter(({ is }) => is !== 'not-checked'),
       )
     : (source?.reasons ?? [])) as Reason[];
+
+/** Returns a text with its advice, as a journal without codes has it. */
+export const advised = (text: string, advice: string): string => wholeOf(toMessage({ text, advice }));
 
 export const codesOf = (source: Source): string[] => reasonsOf(source).map(({ code }) => code);
 

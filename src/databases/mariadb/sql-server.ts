@@ -3,7 +3,6 @@ import type { ServiceRef } from '../../lab/containers/task.ts';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import { usage } from '../../support/errors.ts';
 import { unescapePrinted } from '../common/row-source.ts';
-import { CATALOG_LIMITS } from '../postgres/compare/not-compared.ts';
 import type {
   AccountState,
   NamedService,
@@ -15,12 +14,11 @@ import type {
 import { checkMariadb } from './check-integrity.ts';
 import { countLiveMariadb } from './count-live.ts';
 import { countedName, countMariadb } from './counted.ts';
-import { openMariadbDigests } from './digests.ts';
+import { openMariadbData } from './data-source.ts';
 import { loadMariadbDump } from './load-dump.ts';
-import { readMariadb, readMariadbPasswords, withoutPasswords } from './objects.ts';
 import { queryMariadb } from './query-value.ts';
 import { openMariadbRows } from './row-source.ts';
-import { clientCommand, findServer, mariadbQuery, query, SCRIPT_OPTIONS } from './server.ts';
+import { clientCommand, findServer, query, SCRIPT_OPTIONS } from './server.ts';
 import { SYSTEM_DATABASES } from './sql.ts';
 import { HOW_TO_LET_IN } from './logins.ts';
 
@@ -69,15 +67,12 @@ export const MARIADB_SERVER: SqlServer = {
   countLive: countLiveMariadb,
   checkIntegrity: checkMariadb,
   openRows: async (service) => [await openMariadbRows(service)],
-  openDigests: openMariadbDigests,
+  openData: openMariadbData,
   listAccounts,
   load: ({ database, ...service }, dump) =>
     loadMariadbDump(service, dump, database === undefined ? {} : { database }),
 
-  readContents: async (account) => readMariadb(await mariadbQuery(account), account.database),
-  notCompared: CATALOG_LIMITS,
-  withoutPasswords,
-  readPasswords: async (account) => readMariadbPasswords(await mariadbQuery(account)),
+  notCompared: "statistics, the history of system-versioned tables, and the image's own accounts",
   ownTable: {
     name: `${OWN_SCHEMA}_writes`,
     create: `CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}_writes (id varchar(100) PRIMARY KEY) ENGINE = InnoDB;`,

@@ -1,21 +1,22 @@
 // Tests passwords against the hashes of Postgres roles. A login would prove nothing, because images trust local connections.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { secretDigest } from '../../support/sha256.ts';
-import type { PasswordHash, SqlAccount } from '../sql-server.ts';
-import { findServer, selectRow } from './server.ts';
+import type { Account } from '../common/reading.ts';
+import { type PostgresServer, selectRow } from './server.ts';
 
-export async function readPostgresPasswords(account: SqlAccount): Promise<ReadonlyMap<string, PasswordHash>> {
+/** Only a superuser sees the hashes. */
+export async function readAccounts(server: PostgresServer): Promise<Account[]> {
   const { hashes } = await selectRow(
-    await findServer(account),
-    { hashes: 'json_object_agg(rolname, rolpassword)' },
-    { from: 'pg_authid WHERE rolpassword IS NOT NULL' },
+    server,
+    { hashes: `json_object_agg(rolname, ${server.isLimited ? `''::text` : `coalesce(rolpassword, '')`})` },
+    { from: `${server.isLimited ? 'pg_roles' : 'pg_authid'} WHERE rolcanlogin` },
   );
-  return new Map(
-    Object.entries(JSON.parse(hashes || '{}') as Record<string, string>).map(([role, hash]) => [
-      role,
-      { digest: secretDigest(hash), matches: (password) => matchesPostgresHash(hash, role, password) },
-    ]),
-  );
+  return Object.entries(JSON.parse(hashes || '{}') as Record<string, string>).map(([user, hash]) => ({
+    name: user,
+    user,
+    digest: hash && secretDigest(hash),
+    accepts: (password) => matchesPostgresHash(hash, user, password),
+  }));
 }
 
 /** Formats: https://www.postgresql.org/docs/current/catalog-pg-authid.html and RFC 5802, section 3. */

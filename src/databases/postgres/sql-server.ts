@@ -4,15 +4,12 @@ import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { Loaded } from '../dumps.ts';
 import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
-import { withPlainNames } from './compare/plain-names.ts';
-import { readPostgres, withoutPasswords } from './compare/read-contents.ts';
 import { countLivePostgres } from './count-live.ts';
 import { countedName, countPostgres } from './counted.ts';
-import { openPostgresDigests } from './digests.ts';
+import { openPostgresData } from './data-source.ts';
 import { checkPostgres } from './integrity/check-integrity.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
-import { readPostgresPasswords } from './passwords.ts';
 import { connectPg } from './pg-client.ts';
 import { queryPostgres } from './query.ts';
 import { listRoles } from './roles.ts';
@@ -25,7 +22,6 @@ import {
   HOW_TO_LET_IN,
   VARIABLES,
 } from './server.ts';
-import { withSnapshot } from './snapshot.ts';
 
 /** Of each table; there is no statement that counts several. */
 const COUNT_POSTGRES =
@@ -66,16 +62,12 @@ export const POSTGRES_SERVER: SqlServer = {
   countLive: countLivePostgres,
   checkIntegrity: async (service, deadline) => checkPostgres(await withImageAccount(service), deadline),
   openRows: async (service) => openPostgresRows(await withImageAccount(service)),
-  openDigests: async (service) => openPostgresDigests(await withImageAccount(service)),
+  openData: async (service) => openPostgresData(await withImageAccount(service)),
   listAccounts: listRoles,
   makeRoom: clearDatabase,
   load,
 
-  readContents: async (account) => withSnapshot(await findServer(account), readPostgres),
   notCompared: CATALOG_LIMITS,
-  withoutPasswords,
-  withPlainNames,
-  readPasswords: readPostgresPasswords,
   ownTable: {
     name: `${OWN_SCHEMA}.writes`,
     create: `CREATE SCHEMA IF NOT EXISTS ${OWN_SCHEMA}; CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}.writes (id text PRIMARY KEY);`,

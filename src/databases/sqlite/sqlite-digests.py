@@ -1,12 +1,14 @@
-"""Row digests of an SQLite file, as `digestModule` in database.ts describes. It opens a copy, so the application never sees a lock."""
+"""Rows and definitions of an SQLite file, as `digestModule` in database.ts describes. It opens a copy, so the application never sees a lock."""
 
 import os
+import re
 import shutil
 import sqlite3
 import tempfile
 import time
 from contextlib import closing, suppress
 from hashlib import sha256
+from json import dumps
 
 MAGIC = b"SQLite format 3\0"
 SUFFIXES = ("-wal", "-shm", "-journal")
@@ -39,37 +41,48 @@ def copy_consistently(path, copy):
 
 def digest(values):
     # A dump as SQL may change the last bit of a float.
-    return sha256(ascii([f"{one:.13g}" if isinstance(one, float) else one for one in values]).encode()).hexdigest()[:32]
+    return sha256(ascii([f"{one:.13g}" if isinstance(one, float) else one for one in values]).encode()).hexdigest()[:16]
+
+
+def quote(name):
+    return '"' + name.replace('"', '""') + '"'
 
 
 def read_table(database, name):
-    quoted = '"' + name.replace('"', '""') + '"'
-    columns = database.execute(f"PRAGMA table_xinfo({quoted})").fetchall()
-    stored = [column for column in columns if not column[6]]
+    stored = [column for column in database.execute(f"PRAGMA table_xinfo({quote(name)})") if not column[6]]
     primary = [index for index, column in enumerate(stored) if column[5]]
-    selected = ", ".join('"' + column[1].replace('"', '""') + '"' for column in stored)
-    yield {"kind": "table", "name": name}
-    yield {"kind": "object", "name": f"columns of {name}", "value": digest(columns)}
-    for row in database.execute(f"SELECT {selected} FROM {quoted} NOT INDEXED"):
-        yield {"kind": "row", "name": name, "key": digest([row[index] for index in primary] or row), "value": digest(row)}
+    yield dumps(["table", name])
+    for row in database.execute(f"SELECT {', '.join(quote(column[1]) for column in stored)} FROM {quote(name)} NOT INDEXED"):
+        yield (digest([row[index] for index in primary]) if primary else "") + digest(row)
+
+
+# A comment, or else a token: a text, a quoted name, a word or a sign.
+TOKEN = re.compile(r"""--[^\n]*|/\*.*?(?:\*/|\Z)|('(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\]|\w+|\S)""", re.DOTALL)
+
+
+def define(name, sql, part_of=()):
+    """A dump may end a comment in another way, and quote a name in another way."""
+    tokens = (token[1:-1] if token[0] in '"`[' else token for token in TOKEN.findall(sql) if token)
+    return dumps(["definition", name, sql, " ".join(tokens), part_of])
 
 
 def read_database(database):
     database.text_factory = lambda text: text.decode(errors="surrogateescape")
-    for kind, name, table, page in database.execute("SELECT type, name, tbl_name, rootpage FROM sqlite_master").fetchall():
+    # Applications keep the version of their schema here.
+    for pragma in ("user_version", "application_id"):
+        yield define(f"PRAGMA {pragma}", str(database.execute(f"PRAGMA {pragma}").fetchone()[0]))
+    for kind, name, table, page, sql in database.execute("SELECT type, name, tbl_name, rootpage, sql FROM sqlite_master").fetchall():
         if name == "sqlite_sequence":
             for owner, value in database.execute("SELECT name, max(CAST(seq AS INTEGER)) FROM sqlite_sequence WHERE seq > 0 GROUP BY 1"):
-                yield {"kind": "counter", "name": f"sequence of {owner}", "value": str(value)}
-        elif name.startswith("sqlite_"):
-            continue
-        # A virtual table has no page: its rows are in shadow tables.
-        elif kind == "table" and page:
-            yield from read_table(database, name)
-        else:
-            yield {"kind": "object", "name": f"{kind} {name}" + ("" if name == table else f" of {table}")}
+                yield dumps(["counter", f"sequence of {owner}", str(value), f"table {owner}"])
+        elif not name.startswith("sqlite_"):
+            yield define(f"{kind} {name}", sql) if name == table else define(f"{kind} {name} of {table}", sql, [f"table {table}"])
+            # A virtual table has no page: its rows are in shadow tables.
+            if kind == "table" and page:
+                yield from read_table(database, name)
 
 
-def digests(path):
+def lines(path):
     with tempfile.TemporaryDirectory() as directory:
         copy = os.path.join(directory, "copy")
         copy_consistently(path, copy)

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ServiceVolume } from '../../lab/containers/volume.ts';
 import type { EmbeddedDatabase } from '../database.ts';
 import { type DumpFromStore, type Loaded, textField } from '../dumps.ts';
+import { advise } from './backup-advice.ts';
 import { loadSqlite } from './load.ts';
 import { openSqliteRows } from './row-source.ts';
 import { finding } from '../../support/errors.ts';
@@ -16,6 +17,7 @@ export const SQLITE = {
   isDump: ({ head }) => head.toString('latin1').startsWith('PRAGMA foreign_keys=OFF;'),
   openRows: openSqliteRows,
   digestModule: () => readFileSync(join(import.meta.dirname, 'sqlite-digests.py'), 'utf8'),
+  advise,
   dumps: {
     fields: {
       sqlite: textField.describe('pattern of the file'),

@@ -27,7 +27,7 @@ export interface Seeded {
   readonly session: Session;
   readonly storage: OpenStorage;
   readonly data: DataSet;
-  /** A private directory of this machine, for the baseline and the copy of the backup. */
+  /** A private directory of this machine, for the copy of the backup. */
   readonly directory: string;
   /** Whether a service or a port has started on empty volumes. */
   readonly canStart: (key: string) => Before;

@@ -15,8 +15,8 @@ import { prepareSwarm, restoreBackup } from '../stored-backup/restore-backup.ts'
 import { startServers } from '../../pipeline/restore/fill-servers.ts';
 import { type FoundBackup, restorerOf } from '../stored-backup/restorer.ts';
 import type { DataSet } from '../../pipeline/verify/baseline/job/data-set.ts';
-import type { Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
-import { type TakenBackup, takeSnapshot } from './take-backup.ts';
+import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import type { TakenBackup } from './take-backup.ts';
 
 export interface RestoredJob {
   readonly backup: TakenBackup;
@@ -32,7 +32,7 @@ export async function restoreJob(
   const { read, found } = backup;
   const restorer = restorerOf(read);
   const readRestored = (session: Session): Promise<Snapshot> =>
-    pause('read the restored data', () => takeSnapshot(session, backup));
+    pause('read the restored data', () => readSnapshot(session, backup.data));
   let snapshot: Snapshot | undefined;
   let queried: string[] = [];
   const beforeStart = async (session: Session): Promise<void> => {

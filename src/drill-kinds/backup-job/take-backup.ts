@@ -1,5 +1,4 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
-import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isFinding } from '../../support/errors.ts';
 import { reportFact, step } from '../../support/trace.ts';
@@ -31,16 +30,11 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
 /** Returns where the copy of the job's output is. */
 export const copyIn = (directory: string): string => join(directory, 'backup');
 
-export const takeSnapshot = async (
-  session: Session,
-  { data, directory }: Pick<Seeded, 'data' | 'directory'>,
-): Promise<Snapshot> => readSnapshot(session, data, await mkdtemp(join(directory, 'snapshot-')));
-
 /** @throws DrillError if the job fails, or its backup lacks a restore target: a finding, or `call-not-served` */
 export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
   const { session, storage, data, directory, canStart } = seeded;
   const record = (when: string): Promise<Snapshot> =>
-    step(`record the baseline ${when} the job`, () => takeSnapshot(session, seeded), { harness: true });
+    step(`record the baseline ${when} the job`, () => readSnapshot(session, data), { harness: true });
   const before = await record('before');
   await runJob(session, drill.job).catch(async (error: unknown) => {
     throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;

@@ -37,7 +37,12 @@ export async function verifyJob(
   const restored = { ...stacks, drill, questions, answers };
   const context = { runner: 'job', drillFile: read.file, reports: undefined } as const;
   const ofTable = selectChecks({ ...restored, session: withoutSidecars(session) }, context);
-  const compared = baselineChecks({ ...backup, restored: snapshot, hasStarted: isByRunbook });
+  const compared = baselineChecks({
+    ...backup,
+    restored: snapshot,
+    hasStarted: isByRunbook,
+    loses: drill.loses,
+  });
   // These name the cause of a difference: a failed line, or an archive with an extra top directory.
   const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
   const isSuite = ({ kind }: Check): boolean => kind === 'own-tests';

@@ -29,7 +29,7 @@ import {
 } from '../../pipeline/deploy/session.ts';
 import { type BackupDrillInput, parseRunbook } from '../../project/drill-file/definition.ts';
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
-import { findPath } from '../../project/mounts/lookup.ts';
+import { disposableTargets } from '../../pipeline/verify/baseline/stack/data-mounts.ts';
 import type { ProjectPath } from '../../project/mounts/project.ts';
 import { restoreData, startOthers } from '../../pipeline/restore/restore-stacks.ts';
 import { readBroughtAlong } from '../../pipeline/restore/runbook/brought-along.ts';
@@ -283,13 +283,7 @@ export class StackWorkload {
     { stored, data }: RestoredParts,
     filled: Pick<Filled, 'session' | 'seconds' | 'runbook' | 'replaced'>,
   ): Promise<void> {
-    const { disposable = [], stacks } = filled.session;
-    const empty = [...disposable].map(([name, reason]) => ({
-      kind: 'empty' as const,
-      name: findPath(name, stacks),
-      reason,
-      services: [],
-    }));
+    const empty = disposableTargets(filled.session);
     const restore = Object.fromEntries(empty.map(({ name, reason }) => [name, { empty: reason }]));
     const restored = newRestored({
       ...filled,

@@ -36,5 +36,6 @@ export function asWritten(text: string, stacks: readonly StackFacts[]): string {
 
 export const inWordsOf = (stacks: readonly StackFacts[], check: Check): Check => ({
   ...check,
-  observe: async () => rewordObservation(await check.observe(), (text) => asWritten(text, stacks)),
+  observe: async (situation) =>
+    rewordObservation(await check.observe(situation), (text) => asWritten(text, stacks)),
 });

@@ -1,5 +1,6 @@
 // The fields of a drill file, in YAML and for `backupDrill` in TypeScript. docs/drill.schema.json is generated from them.
 import { z } from 'zod';
+import { DATABASE_ASPECTS, FILE_ASPECTS } from '../../model/aspect.ts';
 import type { PartSize } from '../../model/part.ts';
 import { type DumpFields, DUMPS, PHYSICAL_TOOLS, type PhysicalFields } from '../../databases/all.ts';
 import { StoreSource } from '../../sources/kinds.ts';
@@ -280,6 +281,10 @@ const Fields = z.strictObject({
   runbook: RunbookEntry.optional().describe(
     'your own restore procedure: the drill follows it on the first manager of an empty swarm, and restores nothing itself',
   ),
+  loses: z
+    .array(z.enum([...FILE_ASPECTS, ...DATABASE_ASPECTS, 'keys']))
+    .optional()
+    .describe('what the backup job does not preserve, and the application does not need'),
   expect: z.array(Expectation).default([]),
   tests: OwnTests.optional().describe('your own test suite: runs once, after all comparisons'),
   nodes: z
@@ -298,7 +303,7 @@ const Fields = z.strictObject({
     .optional(),
 });
 export const BackupDrill = Fields.superRefine(
-  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest }, context) => {
+  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest, loses }, context) => {
     const refuse = (field: string, message: string): void =>
       context.addIssue({ code: 'custom', path: [field], message, input: {} });
     if (stack === undefined && compose === undefined && runbook === undefined)
@@ -307,6 +312,8 @@ export const BackupDrill = Fields.superRefine(
       refuse('compose', 'expected either `stack` or `compose`');
     if (seed !== undefined && backup === undefined)
       refuse('seed', 'expected a job in `backup`: a stored backup contains no fixtures');
+    if (loses !== undefined && backup === undefined)
+      refuse('loses', 'expected a job in `backup`: a stored backup is not compared with fixtures');
     if (backup !== undefined && stack === undefined && compose === undefined)
       refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');
     if (backup !== undefined && typeof manifest === 'string')

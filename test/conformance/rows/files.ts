@@ -136,7 +136,7 @@ const LOST_FILES = [
     tar(seedWith('touch -d 2020-01-01 img/2026/dog.jpg'), '--newer-mtime=2021-01-01'),
     { code: 'files-missing', names: 'dog.jpg' },
   ),
-  fault('rsync without --links', rsync(SYMLINK, '-rptgo'), { code: 'files-missing', names: 'latest' }),
+  fault('rsync without --links', rsync(SYMLINK, '-rptgo'), { code: 'symlinks-changed', names: 'latest' }),
 ];
 
 const CHANGED_FILES = [
@@ -160,7 +160,7 @@ const CHANGED_FILES = [
     'tar --dereference replaces a symlink with a file',
     tar(SYMLINK, '--dereference --hard-dereference'),
     {
-      code: 'files-changed',
+      code: 'symlinks-changed',
       names: 'latest',
     },
   ),

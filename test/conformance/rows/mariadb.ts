@@ -135,7 +135,7 @@ const LOST_ROWS = [
 ];
 
 const missing = (names: string, ...advice: string[]) => ({ code: 'definition-missing', names, advice });
-const changed = (names: string) => ({ code: 'definition-changed', names });
+const changed = (names: string) => ({ code: 'definition-differs', names });
 
 const LOST_DEFINITIONS = [
   fault('a procedure without --routines', dump(PROCEDURE), missing('close_orders', '--routines')),

@@ -169,7 +169,7 @@ const LOST_ROWS = [
   ),
   fault('one of two equal rows', dump('', '', 'uniq'), { code: 'rows-lost', names: 'tags' }),
   fault('--no-blobs', dump(LARGE_OBJECT, '--no-blobs'), {
-    code: 'rows-lost',
+    code: 'table-missing',
     names: /large.?object/,
     advice: ['large objects'],
   }),
@@ -197,7 +197,7 @@ const LOST_ROWS = [
 ];
 
 const missing = (names: string | RegExp) => ({ code: 'definition-missing', names });
-const changed = (names: string | RegExp) => ({ code: 'definition-changed', names });
+const changed = (names: string | RegExp) => ({ code: 'definition-differs', names });
 
 const LOST_DEFINITIONS = [
   fault(

@@ -126,7 +126,7 @@ const LOST_ROWS = [
 
 const LOST_DEFINITIONS = [
   fault('.dump loses PRAGMA user_version', copied('PRAGMA user_version = 7;', dump()), {
-    code: 'definition-changed',
+    code: 'definition-differs',
     names: 'user_version',
   }),
   fault('.dump of the tables has no index', copied(INDEX, dump('bookmarks tags')), {
@@ -138,11 +138,11 @@ const LOST_DEFINITIONS = [
     names: 'tag_new',
   }),
   fault('a changed view', copied(VIEW, dump('', "sed 's/id > 10/id > 15/'")), {
-    code: 'definition-changed',
+    code: 'definition-differs',
     names: 'recent',
   }),
   fault('an index is no longer unique', copied(INDEX, dump('', "sed 's/UNIQUE //'")), {
-    code: 'definition-changed',
+    code: 'definition-differs',
     names: 'one_url',
   }),
 ];
@@ -152,7 +152,7 @@ const LOST_FILE = [
     'the database is excluded',
     { ...copied('', ''), restore: 'tar -C data -xf data.tar' },
     {
-      code: 'database-not-restored',
+      code: 'files-missing',
       names: 'app.db',
     },
   ),

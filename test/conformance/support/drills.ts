@@ -6,7 +6,7 @@ import type { Session } from '../../../src/pipeline/deploy/session.ts';
 import { baselineChecks } from '../../../src/pipeline/verify/baseline/job/checks.ts';
 import { findDataSet } from '../../../src/pipeline/verify/baseline/job/data-set.ts';
 import { writeMarker } from '../../../src/pipeline/verify/baseline/job/markers.ts';
-import { MARKER_PREFIX } from '../../../src/pipeline/verify/baseline/job/read-mounts.ts';
+import { MARKER_PREFIX } from '../../../src/pipeline/verify/baseline/files/manifest.ts';
 import { readSnapshot } from '../../../src/pipeline/verify/baseline/job/snapshot.ts';
 import {
   readStackContents,
@@ -39,11 +39,11 @@ export async function beginJobDrill(
   const targets = findTargets({ restore, from: { directory } }, session.stacks);
   const data = await findDataSet(session, { targets, storagePaths: [] });
   await writeMarker(session, data, MARKER);
-  const before = await readSnapshot(session, data, directory);
+  const before = await readSnapshot(session, data);
   return async () => {
-    const after = await readSnapshot(session, data, directory);
+    const after = await readSnapshot(session, data);
     return async (now) => {
-      const restored = await readSnapshot(now, data, directory);
+      const restored = await readSnapshot(now, data);
       const baseline = { data, before, after, restored, marker: MARKER, hasStarted: false, loses };
       return runChecks(baselineChecks(baseline));
     };

@@ -13,6 +13,9 @@ import {
 import { dirname, join } from 'node:path';
 import type { ContainerSpec } from '../../../src/lab/engine/api.ts';
 import { type ContainerProcess, type ExecOptions, sendInput } from '../../../src/lab/engine/start-process.ts';
+import type { Engine } from '../../../src/lab/engine/engine.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
+import { startTool, type ToolOptions } from '../../../src/lab/tool-container.ts';
 import { asContainerProcess } from '../../support/container-process.ts';
 
 const SYSTEM = ['/usr', '/etc', '/bin', '/sbin', '/lib', '/lib64'].filter((path) => existsSync(path));
@@ -48,6 +51,17 @@ export function toolContainers(directory: string, pathOf: (volume: string) => st
     },
     remove: async (root: string): Promise<void> => void specs.delete(root),
   };
+}
+
+/** Returns a node that can only start tools. Each volume is a directory. */
+export function nodeWithVolumesIn(directory: string): Node {
+  const engine = {
+    containers: toolContainers(directory, (volume) => join(directory, volume)),
+  } as unknown as Engine;
+  return {
+    name: 'local',
+    startTool: (options: ToolOptions) => startTool(engine, { image: 'tools', ...options }),
+  } as Node;
 }
 
 /** Returns lines of an fstab. */

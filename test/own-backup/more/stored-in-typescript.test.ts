@@ -210,7 +210,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     const found = checks.flatMap(({ differences }) => differences);
     expect(found).toEqual(
       expect.arrayContaining([
-        'table customers is missing: it had 1 row',
+        expect.stringMatching(/^table customers \(1 row\) of database \w+ was not restored/),
         '1 file or directory in folder 2026 is missing (file names are hidden, because a stored backup may contain personal data)',
       ]),
     );

@@ -1,8 +1,8 @@
-// Records `reports/sample` and `docs/pictures`. It needs a lab, restic and Chromium:
+// Records `reports/sample`, `docs/pictures` and the first output in the README. It needs a lab, restic and Chromium:
 //   node --import ./src/build/register.mjs test/support/manual/record-sample.ts
 //   UPDATE_SAMPLE=1 npm test -- --project unit --project pages sample pictures
 // In the shop of the manual, last night's backup lacks a table and most pictures. One drill restores it, and another one loses the only node.
-import { cp, readFile, rm } from 'node:fs/promises';
+import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dumpOfFullShop } from '../../own-backup/support/full-shop.ts';
 import { ROOT, swarmDrill } from '../program.ts';
@@ -37,5 +37,15 @@ for (const drill of ['shop', 'lost-node'])
       recursive: true,
     });
 
-await swarmDrill('run', 'single-manager', '--reports', join(shop.home, 'built-in'));
+const { stdout } = await swarmDrill('run', 'single-manager', '--reports', join(shop.home, 'built-in'));
 await takePicture('first-drill', await pageOf('built-in', 'single-manager'), 'header');
+const summary = stdout
+  .slice(stdout.indexOf('recovered: single-manager'))
+  .replace(join(shop.home, 'built-in'), 'reports');
+const readme = join(ROOT, 'README.md');
+await writeFile(
+  readme,
+  (await readFile(readme, 'utf8')).replace(/^recovered: single-manager[^]*?(?=\n```)/m, () =>
+    summary.trimEnd(),
+  ),
+);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hashDefinition } from '../../../src/drill/check-definition.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
-import { type Check, notChecked } from '../../../src/model/check.ts';
+import type { Check } from '../../../src/model/check.ts';
 import { finding } from '../../../src/support/errors.ts';
 
 const check: Check = {
@@ -58,8 +58,8 @@ test('fails when the restore is at fault for what it can’t read, and is unprov
 });
 
 test.for([
-  ['an automatic check that does not apply', notChecked('no uploads'), false, false],
-  ['the same in `mustDiffer`', notChecked('no uploads'), true, true],
+  ['an automatic check that does not apply', { unproven: 'no uploads', isOpen: true }, false, false],
+  ['the same in `mustDiffer`', { unproven: 'no uploads', isOpen: true }, true, true],
   ['a required check', { compared: 0, differences: [] }, false, true],
 ] as const)('with nothing to compare, %s is not a pass', async ([, seen, mustDiffer, required]) => {
   const result = await runCheck({ ...check, mustDiffer, observe: async () => seen });

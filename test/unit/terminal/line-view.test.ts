@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { advised } from '../../../src/model/advised-text.ts';
+import { advised } from '../../support/findings.ts';
 import { EMPTY_SERVICES_STEP, EMPTY_VOLUMES_STEP } from '../../../src/model/empty-volumes-step.ts';
 import { asText, notRecoveredSample, recoveredSample } from '../../support/report/samples.ts';
 import { LineView } from '../../../src/terminal/line-view.ts';

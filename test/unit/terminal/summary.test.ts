@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { advised } from '../../../src/model/advised-text.ts';
+import { advised } from '../../support/findings.ts';
 import { wholeOf } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { buildReport } from '../../../src/pipeline/report/build.ts';

@@ -124,7 +124,7 @@ function writeAnyObject({ columns }: Catalog, name: string, prefix: string): str
 }
 
 /** The relation whose columns an expression names: 0 when it names none. */
-function relationOf({ name, foreignKeys }: Catalog): string {
+export function relationOf({ name, foreignKeys }: Catalog): string {
   if (name === 'pg_class') return 't.oid';
   const ofAttributes = foreignKeys.find(({ columns }) => columns.length === 2);
   const ofRelation = foreignKeys.find(

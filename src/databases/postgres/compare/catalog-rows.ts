@@ -2,6 +2,19 @@
 import { FIRST_USER_OBJECT } from '../../../support/sql.ts';
 import { isOwner, NAME_TYPES, writeColumn, type Catalog, type Column } from './catalog-columns.ts';
 import { NOT_COMPARED } from './not-compared.ts';
+import { reprintColumn } from './reprint.ts';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export interface CatalogRow {
+  readonly catalog: string;
+  readonly key: readonly (string | null)[];
+  readonly definition: Fields;
+  /** Who may do what with it. */
+  readonly access: Fields;
+  /** The expressions of `definition`, as the server prints them after a restore. */
+  readonly reprinted: Fields;
+}
 
 /** Catalogs of which every column is about who may do what. */
 const GRANT_CATALOGS = new Set([
@@ -15,8 +28,11 @@ const GRANT_CATALOGS = new Set([
 /** The one object below `FIRST_USER_OBJECT` that is the users'. */
 const PUBLIC_SCHEMA = 2200;
 
-/** Returns a statement with a row for each object: catalog, key, definition, and who may do what with it. */
-export function selectRows(catalog: Catalog): string {
+/**
+ * Returns a statement with a `CatalogRow` for each object.
+ * @param options.reprints whether the session has the function of `REPRINT`
+ */
+export function selectRows(catalog: Catalog, { reprints = false } = {}): string {
   const { name, columns, key } = catalog;
   const compared = columns.filter(
     (column) => column.name !== 'oid' && !(`${name}.${column.name}` in NOT_COMPARED),
@@ -30,9 +46,14 @@ export function selectRows(catalog: Catalog): string {
       ? `t.oid::${NAME_TYPES[name] ?? 'oid'}::text`
       : `to_jsonb(${writeColumn(catalog, columns.find((one) => one.name === column) as Column)}) #>> '{}'`,
   );
+  const reprinted = (reprints ? compared : []).flatMap((column) => {
+    const sql = reprintColumn(catalog, column);
+    return sql === undefined ? [] : `'${column.name}', ${sql}`;
+  });
   return `SELECT '${name}' AS catalog, ARRAY[${keyColumns.join(', ')}]::text[] AS key,
     ${object(compared.filter((column) => !isAccess(column)))} AS definition,
-    ${object(compared.filter(isAccess))} AS access
+    ${object(compared.filter(isAccess))} AS access,
+    jsonb_strip_nulls(jsonb_build_object(${reprinted.join(', ')})) AS reprinted
     FROM pg_catalog.${name} t WHERE ${conditionOf(catalog)}`;
 }
 

@@ -5,25 +5,25 @@ import { groupBy } from '../../../support/backports/backports.ts';
 import type { DatabaseObjects } from '../../common/contents.ts';
 import { NAME_TYPES, type Catalog } from './catalog-columns.ts';
 import { FIRST_USER_OBJECT } from '../../../support/sql.ts';
-import { selectRows } from './catalog-rows.ts';
+import { type CatalogRow, selectRows } from './catalog-rows.ts';
 import { NOT_COMPARED } from './not-compared.ts';
 import { STABLE_SESSION, type SqlQuery } from './session.ts';
 
 /** Reads all objects. Needs Postgres 14 and a superuser. Changes the settings of the session. */
 export async function readDatabaseObjects(query: SqlQuery): Promise<DatabaseObjects> {
   await query(STABLE_SESSION);
-  const catalogs = await readCatalogs(query);
-  const rows = await query<CatalogRow>(catalogs.map(selectRows).join('\nUNION ALL '));
-  const ofUsers = rows.filter(({ key }) => !key.some((part) => part !== null && OWN_SCHEMAS.test(part)));
-  return { schema: objectsIn(ofUsers, 'definition'), grants: objectsIn(ofUsers, 'access') };
+  const catalogs = toCatalogs(await query<CatalogFacts>(CATALOG_FACTS));
+  const rows = await query<CatalogRow>(catalogs.map((one) => selectRows(one)).join('\nUNION ALL '));
+  return toObjects(rows.filter(isOfUsers));
 }
 
-interface CatalogRow {
-  readonly catalog: string;
-  readonly key: readonly (string | null)[];
-  readonly definition: Readonly<Record<string, unknown>>;
-  readonly access: Readonly<Record<string, unknown>>;
-}
+export const toObjects = (rows: readonly CatalogRow[]): DatabaseObjects => ({
+  schema: objectsIn(rows, 'definition'),
+  grants: objectsIn(rows, 'access'),
+});
+
+export const isOfUsers = ({ key }: CatalogRow): boolean =>
+  !key.some((part) => part !== null && OWN_SCHEMAS.test(part));
 
 /** Tables for large values, whose names are numbers; temporary ones; and views of the server. */
 const OWN_SCHEMAS = /^(pg_(toast|temp_\d+|toast_temp_\d+)\b|information_schema\.)/;
@@ -44,12 +44,12 @@ function objectsIn(rows: readonly CatalogRow[], part: 'definition' | 'access'): 
   );
 }
 
-interface CatalogFacts extends Omit<Catalog, 'key'> {
+export interface CatalogFacts extends Omit<Catalog, 'key'> {
   readonly keys: readonly (readonly string[])[];
 }
 
-async function readCatalogs(query: SqlQuery): Promise<Catalog[]> {
-  const facts = await query<CatalogFacts>(`
+/** Selects the `CatalogFacts` of each catalog that the account may read. */
+export const CATALOG_FACTS = `
     SELECT c.relname::text AS name, c.relisshared AS "isShared",
       (SELECT json_agg(json_build_object('name', attname, 'type', format_type(atttypid, -1)) ORDER BY attnum)
          FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
@@ -61,7 +61,10 @@ async function readCatalogs(query: SqlQuery): Promise<Catalog[]> {
       (SELECT coalesce(json_agg(json_build_object('columns', f.fkcols, 'catalog', f.pktable::text, 'isArray', f.is_array)), '[]')
          FROM pg_get_catalog_foreign_keys() f WHERE f.fktable = c.oid) AS "foreignKeys"
     FROM pg_class c WHERE c.relnamespace = 'pg_catalog'::regnamespace AND c.relkind = 'r' AND c.oid < ${FIRST_USER_OBJECT}
-    ORDER BY c.relname`);
+      AND has_table_privilege(c.oid, 'SELECT')
+    ORDER BY c.relname`;
+
+export function toCatalogs(facts: readonly CatalogFacts[]): Catalog[] {
   return facts
     .filter(({ name }) => !(name in NOT_COMPARED))
     .map(({ keys: [natural], ...catalog }) => {

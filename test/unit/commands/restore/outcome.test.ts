@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCheck } from '../../../../src/drill/run-check.ts';
-import { type CheckResult, notChecked } from '../../../../src/model/check.ts';
+import type { CheckResult } from '../../../../src/model/check.ts';
 import { judgeChecks } from '../../../../src/commands/restore/outcome/outcome.ts';
 import { writeReport } from '../../../../src/commands/restore/outcome/report.ts';
 import type { Plan } from '../../../../src/commands/restore/plan/plan.ts';
@@ -18,9 +18,11 @@ test('a restore shows a check without data as not checked, and does not count it
     return rm(reports, { recursive: true });
   });
   const checks = await Promise.all(
-    Object.entries({ rows: { compared: 1, differences: [] }, uploads: notChecked('there are none') }).map(
-      ([name, seen]) =>
-        runCheck({ name, required: true, doesNotProve: '', covers: [], observe: async () => seen }),
+    Object.entries({
+      rows: { compared: 1, differences: [] },
+      uploads: { unproven: 'there are none', isOpen: true },
+    }).map(([name, seen]) =>
+      runCheck({ name, required: true, doesNotProve: '', covers: [], observe: async () => seen }),
     ),
   );
   const plan = {

@@ -1,7 +1,7 @@
 // A verdict names what the restored data was compared with.
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
-import { advised } from '../../../../src/model/advised-text.ts';
+import { advised } from '../../../support/findings.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
 import type { ProductionFact } from '../../../../src/model/production.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';

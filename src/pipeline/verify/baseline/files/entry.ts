@@ -28,11 +28,12 @@ export interface Entry {
   readonly target?: string;
   /** Of a device, `major:minor`. */
   readonly device?: string;
+  /** @internal Set for the file of a database whose rows are read, and for its logs. */
+  readonly role?: 'database' | 'auxiliary';
 }
 
-/** Returns whether `one` comes before `other`: by the bytes of each name in the path, a directory before its entries. */
-export const isBefore = (one: Entry, other: Entry): boolean => sortKey(one) < sortKey(other);
-const sortKey = ({ path }: Entry): string => (path === '.' ? '' : path.replaceAll('/', '\0'));
+/** Entries are ordered by the bytes of each name in the path, a directory before its entries. */
+export const sortKey = ({ path }: Entry): string => (path === '.' ? '' : path.replaceAll('/', '\0'));
 
 /** Returns bytes as a readable name: text if they are text, escaped where a terminal or a reader would be misled. */
 export function nameOf(bytes: string): string {
@@ -47,3 +48,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** The path that a bind mount of a single file has in its list of entries. */
 export const SINGLE_FILE = 'mounted-file';
+
+/** Returns the name of a database file in reports: `data/app.db`. */
+export const nameOfDatabase = (mount: string, path: string): string =>
+  path === SINGLE_FILE ? mount : `${mount}/${nameOf(path)}`;

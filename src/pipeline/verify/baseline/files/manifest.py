@@ -1,9 +1,9 @@
-"""Lists every entry below /data with its content and all its metadata. Usage: manifest.py [EXCLUDED-PREFIX ...]
+"""Lists every entry of some mounts with its content and all its metadata, and reads the database files among them. See manifest.ts.
 
-One line of JSON per entry, ordered by the bytes of the paths, a directory before its contents. Standard error gets how many entries were
-left out of each prefix.
+It reads a `Request` from its input. It prints one line of JSON per entry, ordered by the bytes of the paths, a directory before its
+contents. A line that begins with # tells what the next lines belong to, or has a marker or what was left out.
 Names are written byte by byte (Latin-1), so that unusual names are complete and keep the order of their bytes. What can't be read, or
-changes while it is read, ends the program with a reason (exit code 3 for a change). No entry is left out silently.
+changes while it is read, ends the program with a reason (exit code 3 for a change). Only a live mount may change.
 Python, because it runs in a container with the volume mounted, which has no Node.js.
 """
 import errno
@@ -14,18 +14,29 @@ import stat
 import sys
 from collections import deque
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import suppress
 from functools import cache
 from hashlib import file_digest, sha256
-from itertools import batched
-from json import dumps
+from itertools import islice
+from json import dumps, load
 from json.encoder import encode_basestring_ascii as quoted
 from multiprocessing import get_context
+from types import ModuleType
 
-# A bind mount of a single file is mounted here instead.
-SINGLE = b"/single/mounted-file"
-IS_SINGLE = os.path.exists(SINGLE)
-ROOT = os.path.dirname(SINGLE) if IS_SINGLE else b"/data"
-EXCLUDED = tuple(map(os.fsencode, sys.argv[1:]))
+
+def load_module(source):
+    module = ModuleType("database")
+    exec(source, module.__dict__)
+    return module
+
+
+REQUEST = load(sys.stdin.buffer)
+DATABASES = [load_module(source) for source in REQUEST["modules"]]
+SUFFIXES = tuple(os.fsencode(suffix) for one in DATABASES for suffix in one.SUFFIXES)
+IS_LIVE = REQUEST["isLive"]
+MARKER_PREFIX = REQUEST.get("markerPrefix", "").encode()
+# What the entry of a bind mount of a single file is called.
+SINGLE = b"mounted-file"
 # So many files may be open at a time.
 CHUNK = 512
 # How many chunks may wait for their turn: what keeps the other core busy during a large file, and memory flat.
@@ -49,17 +60,19 @@ class Refusal(Exception):
     """Why there is no manifest, and the exit code that says so."""
 
 
-def refusal(path, error):
+def refuse(path, error):
+    """Returns an empty line for an entry that may come and go."""
     where = path.decode("utf-8", "backslashreplace") or "."
-    if error.errno in (errno.ENOENT, errno.ESTALE):
-        return Refusal(f"{where} vanished while the files were read", 3)
-    if error.errno in (errno.EAGAIN, errno.ELOOP, errno.ENOTDIR, errno.ENXIO):
-        return Refusal(f"{where} changed while the files were read", 3)
-    return Refusal(f"{where} can't be read: {error.strerror}", 1)
+    has_vanished = error.errno in (errno.ENOENT, errno.ESTALE)
+    if not has_vanished and error.errno not in (errno.EAGAIN, errno.ELOOP, errno.ENOTDIR, errno.ENXIO):
+        raise Refusal(f"{where} can't be read: {error.strerror}", 1) from None
+    if IS_LIVE or (has_vanished and path.endswith(SUFFIXES)):
+        return ""
+    raise Refusal(f"{where} {'vanished' if has_vanished else 'changed'} while the files were read", 3) from None
 
 
-def open_directory(path):
-    path, fd = os.path.join(ROOT, path), None
+def open_directory(root, path):
+    path, fd = os.path.join(root, path), None
     while path:
         cut = len(path) if len(path) <= LONGEST else path.rindex(b"/", 0, LONGEST)
         outer = fd
@@ -110,32 +123,51 @@ def flags(fd):
 
 
 def unchanged(before, after):
-    if (before.st_ctime_ns, before.st_size) != (after.st_ctime_ns, after.st_size):
+    if not IS_LIVE and (before.st_ctime_ns, before.st_size) != (after.st_ctime_ns, after.st_size):
         raise CHANGED
 
 
-def walk():
+class Mount:
+    def __init__(self, root, excluded, included):
+        self.root = os.fsencode(root)
+        self.excluded = list(map(os.fsencode, excluded))
+        self.included = [os.fsencode(path) + b"/" for path in included]
+        self.is_single = not os.path.isdir(root)
+        self.left_out = {}
+
+    def path_of(self, path):
+        return self.root if self.is_single else os.path.join(self.root, path)
+
+    def excluding(self, path):
+        """Returns the prefix by which the path is left out."""
+        whole = path + b"/"
+        if any(whole.startswith(one) or one.startswith(whole) for one in self.included):
+            return None
+        return next((one for one in self.excluded if path.startswith(one) or (b"/" + whole).startswith(one + b"/")), None)
+
+
+def walk(mount):
     """Everything in order: a directory as its line, which is read together with its names; the rest as kind and path."""
-    if IS_SINGLE:
+    if mount.is_single:
         # Its directory belongs to this container. An empty file counts as an empty mount.
         yield '{"path":".","type":"d","mode":"0755","owner":"0:0","mtime":"0.000000000"}\n'
-        if os.path.getsize(SINGLE) > 0:
-            yield b"f" + os.path.basename(SINGLE)
+        if os.path.getsize(mount.root) > 0:
+            yield b"f" + SINGLE
         return
     waiting = [b"d"]
     while waiting:
         item = waiting.pop()
         if item[:1] == b"d":
             try:
-                item, inside = directory(item[1:])
+                item, inside = directory(mount, item[1:])
             except OSError as error:
-                raise refusal(item[1:], error) from None
+                item, inside = refuse(item[1:], error), []
             waiting += inside
         yield item
 
 
-def directory(path):
-    fd = open_directory(path)
+def directory(mount, path):
+    fd = open_directory(mount.root, path)
     try:
         before = os.fstat(fd)
         with os.scandir(fd) as found:
@@ -148,74 +180,113 @@ def directory(path):
     children = []
     for name, kind_of in names:
         child = start + name
-        prefix = next((prefix for prefix in EXCLUDED if child.startswith(prefix) or prefix == b"/" + child), None)
-        if prefix is None:
-            children.append(kind_of + child)
+        if MARKER_PREFIX and name.startswith(MARKER_PREFIX):
+            # Those below the root belong to other mounts.
+            line += markers(mount, name) if kind_of == b"f" and not path else ""
+        elif mount.excluded and (prefix := mount.excluding(child)) is not None:
+            mount.left_out[prefix] = mount.left_out.get(prefix, 0) + size_of(mount.path_of(child), kind_of)
         else:
-            left_out[prefix] = left_out.get(prefix, 0) + size_of(child, kind_of)
+            children.append(kind_of + child)
     return line, children
 
 
-left_out = {}
+def note(*values):
+    return f"#{dumps(values)}\n"
+
+
+def markers(mount, name):
+    with open(mount.path_of(name), errors="replace") as ids:
+        return "".join(note("marker", one, os.fsdecode(name.removeprefix(MARKER_PREFIX))) for one in ids.read().split())
 
 
 def size_of(path, kind_of):
     """Returns how many entries are left out with this one. What vanishes during the count does not matter."""
     if kind_of != b"d":
         return 1
-    return 1 + sum(len(folders) + len(files) for _, folders, files in os.walk(os.path.join(ROOT, path)))
+    return 1 + sum(len(folders) + len(files) for _, folders, files in os.walk(path))
 
 
 def kind(entry):
     return b"f" if entry.is_file(follow_symlinks=False) else b"d" if entry.is_dir(follow_symlinks=False) else b"o"
 
 
-def described(items):
+def described(root, is_single, items):
     """The lines of a chunk. A NUL in them is the place of each of `linked`, in their order: names of files that have several."""
-    lines, linked, parent, folder = [], [], None, None
+    lines, linked, databases, parent, folder = [], [], [], None, None
     for item in items:
         if isinstance(item, str):
             lines.append(item)
             continue
         path = item[1:]
-        outer, _, name = path.rpartition(b"/")
+        outer, _, name = (root if is_single else path).rpartition(b"/")
         try:
             if outer != parent:
                 if folder is not None:
                     os.close(folder)
-                parent, folder = outer, open_directory(outer)
-            lines.append(file(path, name, folder, linked) if item[:1] == b"f" else other(path, name, folder))
+                parent, folder = None, None
+                parent, folder = outer, open_directory(root, outer)
+            lines.append(file(path, name, folder, linked, databases) if item[:1] == b"f" else other(path, name, folder))
         except OSError as error:
-            raise refusal(path, error) from None
+            refuse(path, error)
     if folder is not None:
         os.close(folder)
-    return "".join(line if isinstance(line, str) else line.result() for line in lines).encode(), linked
+    return "".join(line if isinstance(line, str) else line.result() for line in lines).encode(), linked, databases
 
 
-def file(path, name, folder, linked):
+def database_of(fd):
+    """Returns the index of the module that reads this file."""
+    head = os.pread(fd, 64, 0)
+    return next((index for index, one in enumerate(DATABASES) if head.startswith(one.MAGIC)), None)
+
+
+def is_auxiliary(name, folder):
+    if not name.endswith(SUFFIXES):
+        return False
+    with suppress(OSError):
+        fd = os.open(name.removesuffix(next(filter(name.endswith, SUFFIXES))), FILE, dir_fd=folder)
+        try:
+            return database_of(fd) is not None
+        finally:
+            os.close(fd)
+    return False
+
+
+def file(path, name, folder, linked, databases):
     """Its line, or of a large one the promise of it."""
     fd = os.open(name, FILE, dir_fd=folder)
     seen = os.fstat(fd)
+    if not stat.S_ISREG(seen.st_mode):
+        os.close(fd)
+        raise CHANGED
+    role = ""
+    if DATABASES and (module := database_of(fd)) is not None:
+        databases.append((path, module))
+        role = "database"
+    elif is_auxiliary(name, folder):
+        role = "auxiliary"
     if seen.st_nlink > 1:
         linked.append((path, (seen.st_dev, seen.st_ino), seen.st_nlink))
-    return file_line(path, fd, seen) if seen.st_size < LARGE else hashers.submit(file_line, path, fd, seen)
+    return file_line(path, fd, seen, role) if seen.st_size < LARGE else hashers.submit(file_line, path, fd, seen, role)
 
 
-def file_line(path, fd, seen):
+def file_line(path, fd, seen, role):
     size = seen.st_size
     try:
-        if not stat.S_ISREG(seen.st_mode):
-            raise CHANGED
         line = f'{facts(path, seen)}{attributes(fd)}{flags(fd)},"size":{size},"sha256":"{digest(fd, size)}"'
         # Few blocks may also mean that the file system compresses.
-        if seen.st_blocks * 512 < size and os.lseek(fd, 0, os.SEEK_HOLE) < size:
-            line += ',"sparse":true'
+        with suppress(OSError):
+            if seen.st_blocks * 512 < size and os.lseek(fd, 0, os.SEEK_HOLE) < size:
+                line += ',"sparse":true'
         if seen.st_nlink > 1:
             line += f',"links":{seen.st_nlink},"first":\0'
-        unchanged(seen, os.fstat(fd))
+        # The rows of a database are read from a consistent copy.
+        if role:
+            line += f',"role":"{role}"'
+        else:
+            unchanged(seen, os.fstat(fd))
         return line + "}\n"
     except OSError as error:
-        raise refusal(path, error) from None
+        return refuse(path, error)
     finally:
         os.close(fd)
 
@@ -241,39 +312,58 @@ def other(path, name, folder):
     return line + "}\n"
 
 
-first_names = {}
-
-
-def put(block, linked):
-    """Writes a chunk, and of each name of a file that has several, which of them was met first."""
+def put(first_names, block, linked, databases):
+    """Writes a chunk, and of each name of a file that has several, which of them was met first. Returns its databases."""
     pieces = block.split(b"\0")
-    for piece, (path, inode, links) in zip(pieces, linked, strict=False):
+    for piece, (path, inode, links) in zip(pieces[:-1], linked, strict=False):
         first, left = first_names.pop(inode, (path, links))
         # Forgotten once all of its names were met.
         if left > 1:
             first_names[inode] = (first, left - 1)
         sys.stdout.buffer.write(piece + quoted(first.decode("latin-1")).encode())
     sys.stdout.buffer.write(pieces[-1])
+    return databases
+
+
+def write(text):
+    sys.stdout.buffer.write(text.encode())
+
+
+def read_database(mount, path, module):
+    write(note("database", path.decode("latin-1"), module))
+    try:
+        for line in DATABASES[module].lines(os.fsdecode(mount.path_of(path))):
+            write(line + "\n")
+    except ValueError as error:
+        write(dumps(["error", str(error)]) + "\n")
+    except OSError as error:
+        refuse(path, error)
+
+
+def read_mount(pool, mount):
+    waiting, first_names, databases, items = deque(), {}, [], walk(mount)
+    while chunk := list(islice(items, CHUNK)):
+        waiting.append(pool.submit(described, mount.root, mount.is_single, chunk))
+        if len(waiting) > AHEAD:
+            databases += put(first_names, *waiting.popleft().result())
+    while waiting:
+        databases += put(first_names, *waiting.popleft().result())
+    for path, module in databases:
+        read_database(mount, path, module)
+    write(note("end", [{"what": os.fsdecode(prefix), "count": count} for prefix, count in mount.left_out.items()]))
 
 
 def main():
-    waiting = deque()
     pool = ProcessPoolExecutor(mp_context=get_context("fork"))
     try:
-        for chunk in batched(walk(), CHUNK):
-            waiting.append(pool.submit(described, chunk))
-            if len(waiting) > AHEAD:
-                put(*waiting.popleft().result())
-        while waiting:
-            put(*waiting.popleft().result())
+        for mount in REQUEST["mounts"]:
+            read_mount(pool, Mount(**mount))
     except Refusal as refused:
         reason, code = refused.args
         print(reason, file=sys.stderr)
         sys.exit(code)
     finally:
         pool.shutdown(cancel_futures=True)
-    counts = [{"what": os.fsdecode(prefix), "count": count} for prefix, count in left_out.items()]
-    print(dumps(counts), file=sys.stderr)
 
 
 main()

@@ -1,14 +1,25 @@
 // The checks of a backup job drill: one for each database, and one for each mount on each node. They need no lab.
+import type { Reading } from '../../../../databases/common/reading.ts';
 import { isCountable, runsSql } from '../../../../databases/recognise.ts';
-import { advised } from '../../../../model/advised-text.ts';
-import { DATABASE_RULES } from '../../../../model/check-kinds.ts';
-import { type Check, notChecked } from '../../../../model/check.ts';
+import type { Aspect } from '../../../../model/aspect.ts';
+import { COMPARISON_RULES } from '../../../../model/check-kinds.ts';
+import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import { notChecked, observed, unproven } from '../../../../model/observation.ts';
 import { DrillError, reasonOf } from '../../../../support/errors.ts';
-import type { Group } from './compare.ts';
+import type { Policy } from '../compare/aspects.ts';
+import { describeDatabase, missingTables } from '../compare/describe-database.ts';
+import { found } from '../compare/wording.ts';
+import { describeFiles, missingFiles, namesOf } from '../files/describe-files.ts';
+import { nameOfDatabase } from '../files/entry.ts';
+import { itemsOf } from '../files/entry-items.ts';
+import type { FileManifest } from '../files/manifest.ts';
+import { found as foundOfFiles } from '../files/wording.ts';
+import { labelOf } from '../stack/data-mounts.ts';
+import { found as foundOfData } from '../stack/wording/data.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
-import { declareEmpty, describeFiles, describeRows, listFiles, listNames, select } from './describe.ts';
-import { observe } from './observe.ts';
-import type { MountCopy, Snapshot } from './snapshot.ts';
+import { observe, type Subject, type Version } from './observe.ts';
+import type { Snapshot } from './snapshot.ts';
 
 export interface Baseline {
   readonly data: DataSet;
@@ -19,6 +30,9 @@ export interface Baseline {
   readonly marker: string;
   /** Whether the application ran before `restored` was read, as it does with a runbook. */
   readonly hasStarted: boolean;
+  readonly loses?: readonly Aspect[] | undefined;
+  /** Returns what the lab's own copy of the backup does not preserve of a mount, or of a path in it. */
+  readonly dropped?: (source: string, path?: string) => readonly Aspect[];
 }
 
 export function baselineChecks(baseline: Baseline): Check[] {
@@ -32,152 +46,173 @@ export function baselineChecks(baseline: Baseline): Check[] {
   ];
   const { copies, servers } = baseline.before;
   const hasData =
-    copies.some(({ files }) => !files.isEmpty) ||
+    copies.some(({ files }) => files.entries > 1 || files.markers?.length) ||
     [...servers.values()].some(
-      (one) => one instanceof DrillError || [...one.values()].some(({ isEmpty }) => !isEmpty),
+      (one) => one instanceof DrillError || [...one.values()].some(({ items }) => items.length > 0),
     );
-  const unproven =
-    'there is no file or row to compare: add a `seed`, and check what `restore` declares `empty`';
-  return hasData ? checks : [...checks, rowsCheck('the application', async () => ({ unproven }))];
+  return hasData
+    ? checks
+    : [...checks, rowsCheck('the application', async () => unproven(foundOfData('no-data-to-compare')))];
 }
 
 /** Returns the ids that were restored in every mount and database that has any marker. `baselineChecks` judges the others. */
 export function survivingMarkers({ copies, servers }: Snapshot, ids: readonly string[]): string[] {
-  const databases = [...servers.values()].flatMap((one) =>
-    one instanceof DrillError ? [] : [...one.values()],
-  );
-  const marked = [...databases, ...copies.map(({ files }) => files)].filter(
-    ({ markers }) => markers.length > 0,
-  );
-  if (marked.length === 0) return [];
-  return ids.filter((id) => marked.every(({ markers }) => markers.some(({ name }) => name === id)));
+  const marked = [
+    ...[...servers.values()].flatMap((one) =>
+      one instanceof DrillError ? [] : [...one.values()].map(({ markers }) => markers),
+    ),
+    ...copies.map(({ files }) => files.markers?.map(({ id }) => id) ?? []),
+  ].filter((markers) => markers.length > 0);
+  return marked.length === 0 ? [] : ids.filter((id) => marked.every((markers) => markers.includes(id)));
 }
 
-const RULE_FILES = ['pipeline/verify/baseline/job/', ...DATABASE_RULES.digests];
+const OWN_RULES = 'pipeline/verify/baseline/job/';
+
+const declareEmpty = (key: string): string =>
+  `If it needs no backup, add \`${key}: { empty: <reason> }\` to \`restore\``;
+
+const addToJob = (key: string, { hasStarted }: Baseline): string =>
+  `Add it to the backup job and to ${hasStarted ? 'the runbook' : '`restore`'}. ${declareEmpty(key)}`;
+
+/** The application keeps running during the job, so the backup may have more than the baseline. */
+const policyOf = ({ loses }: Baseline): Policy => ({ loses, toleratesExtra: true });
 
 const rowsCheck = (subject: string, observeRows: Check['observe']): Check => ({
   kind: 'baseline-rows',
-  ruleFiles: RULE_FILES,
+  ruleFiles: [OWN_RULES, ...COMPARISON_RULES.databases],
   subject,
   name: `${subject}: data matches the baseline`,
   required: true,
   covers: ['database rows'],
-  doesNotProve:
-    'rows that changed during the backup job, accounts and privileges, or that there are no additional rows',
+  doesNotProve: 'rows that changed during the backup job, or that there are no additional rows',
   observe: observeRows,
 });
+
+/** @param label its name in a sentence @param advice if the backup has nothing of it */
+function databaseSubject(
+  baseline: Baseline,
+  label: string,
+  advice: string | undefined,
+  [before, after, ...restored]: readonly (Reading | undefined)[],
+): Omit<Subject, 'name' | 'unit' | 'hasTarget'> {
+  const toVersion = ({ items, markers, error }: Reading): Version => ({
+    items: () => [items],
+    error,
+    hasMarker: markers.includes(baseline.marker),
+    hasAnyMarker: markers.length > 0,
+  });
+  return {
+    label,
+    before: before && toVersion(before),
+    after: after && toVersion(after),
+    restored: restored.flatMap((one) => (one ? toVersion(one) : [])),
+    policy: policyOf(baseline),
+    hasStarted: baseline.hasStarted,
+    describe: (tally) => describeDatabase(tally, label),
+    describeLoss: (tally) =>
+      found('database-not-restored', { database: label, advice, ...missingTables(tally) }),
+  };
+}
 
 function databaseCheck(
   baseline: Baseline,
   { service, databases }: Server,
   { name, hasTarget }: Server['databases'][number],
 ): Check {
-  const { marker, hasStarted } = baseline;
   const key = databases.length > 1 ? `${service.name}/${name}` : service.name;
   const label = name === '' ? `the data of ${service.name}` : `database ${name}`;
-  const describeLoss = (groups: readonly Group[]): string => {
-    const lost = [...select(groups, 'row', 'missing'), ...select(groups, 'table', 'missing')];
-    const tables = listNames([...new Set(lost.map((one) => one.name))]);
-    const advice = hasTarget
-      ? 'The backup has none of its rows: check that the job dumps this database, and that no pipe hides a failure (`set -o pipefail`)'
-      : `Add it to the backup job and to ${hasStarted ? 'the runbook' : '`restore`'}. ${declareEmpty(key)}`;
-    return advised(`${label} was not restored${tables && ` (tables: ${tables})`}`, advice);
-  };
+  const advice = hasTarget
+    ? 'The backup has none of its rows: check that the job dumps this database, and that no pipe hides a failure (`set -o pipefail`)'
+    : addToJob(key, baseline);
   return rowsCheck(key, async () => {
     // Such a server gets no marker.
-    if (!runsSql(service) && !hasTarget && !hasStarted)
-      return { compared: 1, differences: [describeLoss([])], detail: describeLoss([]) };
-    if (!isCountable(service))
-      return notChecked('swarm-drill cannot read the data of this server: query it in `expect`');
+    if (!runsSql(service) && !hasTarget && !baseline.hasStarted) {
+      const loss = found('database-not-restored', { database: label, advice, names: [], total: 0 });
+      return observed({ compared: 1, differences: [loss], detail: loss });
+    }
+    if (!isCountable(service)) return notChecked(foundOfData('server-unreadable'));
     const [before, after, restored] = [baseline.before, baseline.after, baseline.restored].map(
       ({ servers }) => servers.get(service.fullName),
     );
     if (before instanceof DrillError || after instanceof DrillError)
-      return {
-        unproven: `the baseline could not be read: ${reasonOf(before instanceof DrillError ? before : after)}`,
-      };
+      return unproven(
+        found('baseline-unreadable', { error: reasonOf(before instanceof DrillError ? before : after) }),
+      );
     if (restored instanceof DrillError) throw restored;
+    const readings = [before, after, restored].map((one) => one?.get(name));
     return observe({
+      ...databaseSubject(baseline, label, advice, readings),
       name: key,
-      before: before?.get(name),
-      after: after?.get(name),
-      restored: [restored?.get(name) ?? []].flat(),
       unit: name === '' ? 'key' : 'row',
       hasTarget,
-      hasStarted,
-      isMarker: (one) => one.name === marker,
-      describe: (groups) => describeRows(groups, label),
-      describeLoss,
     });
   });
 }
 
 function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
-  const { marker, hasStarted } = baseline;
-  const { name, hasTarget } = mount;
-  const copiesIn = ({ copies }: Snapshot): MountCopy[] =>
-    copies.filter(({ source }) => source === mount.source);
-  const [before, after] = [baseline.before, baseline.after].map((one) =>
-    copiesIn(one).find((copy) => copy.node === node),
+  const { marker, hasStarted, dropped } = baseline;
+  const { name, source, hasTarget } = mount;
+  const [before, after] = [baseline.before, baseline.after].map(
+    ({ copies }) => copies.find((copy) => copy.source === source && copy.node === node)?.files,
   );
-  const restored = copiesIn(baseline.restored);
+  const restored = baseline.restored.copies
+    .filter((copy) => copy.source === source)
+    .map(({ files }) => files);
   const where = mount.nodes.length > 1 ? ` on ${node}` : '';
-  const label = `${mount.kind === 'bind' ? 'bind mount' : 'volume'} ${name}`;
+  const label = labelOf(mount);
+  const toVersion = (files: FileManifest): Version => ({
+    items: () => itemsOf(files),
+    digest: files.sha256,
+    hasMarker: files.markers?.some((one) => one.id === marker && one.node === node) ?? false,
+    hasAnyMarker: Boolean(files.markers?.length),
+  });
   const files: Check = {
     kind: 'baseline-files',
-    ruleFiles: RULE_FILES,
+    ruleFiles: [OWN_RULES, ...COMPARISON_RULES.files],
     subject: name + where,
     name: `${name}${where}: files match the baseline`,
     required: true,
     covers: ['volume contents'],
     doesNotProve:
-      'files that changed during the backup job, timestamps and extended attributes, or that there are no additional files',
+      'files that changed during the backup job, timestamps, or that there are no additional files',
     observe: () =>
       observe({
         name: name + where,
-        before: before?.files,
-        after: after?.files,
-        restored: restored.map((copy) => copy.files),
+        label,
+        before: before && toVersion(before),
+        after: after && toVersion(after),
+        restored: restored.map(toVersion),
         unit: 'file',
         hasTarget,
         hasStarted,
-        isMarker: (one) => one.name === marker && one.key === node,
-        describe: (groups) => describeFiles(groups, label + where, name),
-        describeLoss(groups) {
-          const lost = listFiles(select(groups, 'file', 'missing'), 'missing');
-          return advised(
-            `${label} on ${node} was not restored${lost && ` (files: ${lost})`}`,
-            adviceFor(mount, node, baseline),
-          );
-        },
+        policy: { ...policyOf(baseline), dropped: (path) => dropped?.(source, path) ?? [] },
+        describe: (tally) =>
+          describeFiles(tally, {
+            mount: label + where,
+            ifUnneeded: (path) => declareEmpty(`${name}/${path}`),
+          }),
+        describeLoss: (tally): Finding =>
+          foundOfFiles('mount-not-restored', {
+            mount: `${label} on ${node}`,
+            advice: adviceFor(mount, node, baseline),
+            ...namesOf(...missingFiles(tally)),
+          }),
       }),
   };
-  const databases = [...(before?.databases.keys() ?? [])].sort().map((path) => {
-    const file = path === '.' ? name : `${name}/${path}`;
-    return rowsCheck(file + where, () =>
-      observe({
-        name: file + where,
-        before: before?.databases.get(path),
-        after: after?.databases.get(path),
-        restored: restored.flatMap((copy) => copy.databases.get(path) ?? []),
-        unit: 'row',
-        hasTarget,
-        hasStarted,
-        isMarker: () => false,
-        describe: (groups) => describeRows(groups, `database ${file}`),
-        describeLoss: () =>
-          advised(`database ${file}${where} was not restored`, 'Check that the backup job includes it'),
-      }),
-    );
+  const databases = [...(before?.databases?.keys() ?? [])].map((path) => {
+    const file = nameOfDatabase(name, path);
+    const readings = [before, after, ...restored].map((one) => one?.databases?.get(path));
+    const subject = databaseSubject(baseline, `database ${file}${where}`, undefined, readings);
+    return rowsCheck(file + where, () => observe({ ...subject, name: file + where, unit: 'row', hasTarget }));
   });
   return [files, ...databases];
 }
 
-function adviceFor({ name, kind, nodes, hasTarget }: Mount, node: string, { hasStarted }: Baseline): string {
-  if (!hasTarget) {
-    const project = kind === 'bind' ? '. If it is configuration, mount it read-only' : '';
-    return `Add it to the backup job and to ${hasStarted ? 'the runbook' : '`restore`'}. ${declareEmpty(name)}${project}`;
-  }
+function adviceFor({ name, place, nodes, hasTarget }: Mount, node: string, baseline: Baseline): string {
+  if (!hasTarget)
+    return (
+      addToJob(name, baseline) + (place.kind === 'bind' ? '. If it is configuration, mount it read-only' : '')
+    );
   return nodes.length > 1
     ? `Each of ${nodes.join(', ')} has its own copy: pin the service to one node, or back up and restore every copy`
     : `Check that the backup job reads it on ${node}, including hidden files, and that its path in \`restore\` is right`;

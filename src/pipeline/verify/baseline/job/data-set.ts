@@ -2,23 +2,21 @@
 import { runsSql } from '../../../../databases/recognise.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { homeOf, type Session } from '../../../deploy/session.ts';
+import { type DataMount, type Declarations, listDataMounts } from '../stack/data-mounts.ts';
+import { findUsers, type Logins, readLogins } from '../stack/logins.ts';
 import { inspectContainers, isRunning, type StackContainer } from '../stack/service-containers.ts';
 import { withServer } from './connect.ts';
 import { locateInContainers } from './locate.ts';
-import {
-  type SelectedMount,
-  type SelectedServer,
-  selectMounts,
-  type SelectOptions,
-  selectServers,
-} from './select-data.ts';
+import { hasFilesToCompare, type SelectedServer, selectServers } from './select-data.ts';
 
 export interface DataSet {
   readonly mounts: readonly Mount[];
   readonly servers: readonly Server[];
+  /** The restored data is read before the services start. */
+  readonly logins: Logins;
 }
 
-export interface Mount extends SelectedMount {
+export interface Mount extends DataMount {
   /** The nodes on which the application has a copy. */
   readonly nodes: readonly string[];
 }
@@ -26,27 +24,33 @@ export interface Mount extends SelectedMount {
 export interface Server extends Omit<SelectedServer, 'targets'> {
   /** A server without SQL has one, with an empty name. */
   readonly databases: readonly { readonly name: string; readonly hasTarget: boolean }[];
+  /** The users that services name. */
+  readonly users: readonly string[];
 }
 
-export async function findDataSet(session: Session, options: SelectOptions): Promise<DataSet> {
+export async function findDataSet(session: Session, options: Declarations): Promise<DataSet> {
+  const selected = selectServers(session, options.targets);
+  const hasAccounts = selected.some(({ service }) => runsSql(service));
+  const logins = hasAccounts ? await readLogins(session) : { passwords: new Map(), words: new Set<string>() };
   const [containers, servers] = await Promise.all([
     inspectContainers(session),
-    Promise.all(selectServers(session, options.targets).map((server) => withDatabases(session, server))),
+    Promise.all(selected.map((server) => withDatabases(session, server, logins))),
   ]);
   const volumePaths = ({ fullName }: ServiceFacts): string[] =>
     containers
       .filter((one) => one.service.fullName === fullName && isRunning(one))
       .flatMap(({ inspection }) => inspection.Mounts.filter(({ Name, RW }) => Name !== undefined && RW))
       .map(({ Destination }) => Destination);
-  const mounts = selectMounts(session, options, volumePaths);
+  const mounts = listDataMounts(session, { ...options, volumePaths }).filter(hasFilesToCompare);
   return {
     mounts: mounts.map((mount) => ({ ...mount, nodes: nodesOf(session, mount, containers) })),
     servers,
+    logins,
   };
 }
 
-function nodesOf(session: Session, mount: SelectedMount, containers: readonly StackContainer[]): string[] {
-  const home = homeOf(session, [mount.service]).name;
+function nodesOf(session: Session, mount: DataMount, containers: readonly StackContainer[]): string[] {
+  const home = homeOf(session, [mount.place.service.fullName]).name;
   const using = (some: readonly StackContainer[]): string[] =>
     session.swarm.nodes.filter((node) => locateInContainers(node, mount, some)).map(({ name }) => name);
   const nodes = [using(containers.filter(isRunning)), using(containers)].find((all) => all.length > 0) ?? [
@@ -57,7 +61,7 @@ function nodesOf(session: Session, mount: SelectedMount, containers: readonly St
 }
 
 /** Production has one copy of such a volume. Only the lab has one on each node. */
-const isNetworkVolume = ({ stacks }: Session, { source }: SelectedMount): boolean =>
+const isNetworkVolume = ({ stacks }: Session, { source }: DataMount): boolean =>
   stacks
     .flatMap(({ volumes }) => volumes.filter(({ fullName }) => fullName === source))
     .some(
@@ -65,19 +69,24 @@ const isNetworkVolume = ({ stacks }: Session, { source }: SelectedMount): boolea
         driver !== 'local' || /:|^\/\//.test(driverOptions['device'] ?? ''),
     );
 
-async function withDatabases({ swarm }: Session, { targets, ...server }: SelectedServer): Promise<Server> {
+async function withDatabases(
+  { swarm }: Session,
+  { targets, ...server }: SelectedServer,
+  logins: Logins,
+): Promise<Server> {
   const { service, excluded } = server;
-  if (!runsSql(service)) return { ...server, databases: [{ name: '', hasTarget: targets.length > 0 }] };
-  const databases = await withServer(swarm, service, 'list the databases', async (source) => {
+  if (!runsSql(service))
+    return { ...server, databases: [{ name: '', hasTarget: targets.length > 0 }], users: [] };
+  return withServer(swarm, service, 'list the databases', async (source) => {
     const loaded = targets.flatMap((one) =>
       one.kind === 'dump' ? [one.databaseName ?? source.defaultDatabase] : [],
     );
     const names = (await source.listDatabases()).filter((name) => !excluded.includes(name));
     const isWhole = targets.length > loaded.length;
-    return names.map((name) => ({
+    const databases = names.map((name) => ({
       name,
       hasTarget: loaded.includes(name) || (isWhole && names.length === 1),
     }));
+    return { ...server, databases, users: findUsers(await source.readAccounts(), logins) };
   });
-  return { ...server, databases };
 }

@@ -1,24 +1,16 @@
 // Finds a node's copy of a mount, whether or not a container uses it.
-import { posix } from 'node:path';
 import { ignoreNotFound } from '../../../../lab/engine/errors.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
+import { type DataMount, isSamePath } from '../stack/data-mounts.ts';
 import { isRunning, type StackContainer } from '../stack/service-containers.ts';
 
-export interface MountAddress {
-  /** The full name of a volume, or the host path. For an anonymous volume, the name that a restore gives it. */
-  readonly source: string;
-  /** The full name of the service that owns it, and its path there. */
-  readonly service: string;
-  readonly path: string;
-}
+type MountAddress = Pick<DataMount, 'source' | 'place'>;
 
 export interface Location {
   /** The volume name or host path to mount. */
   readonly source: string;
   readonly hostPath: string;
 }
-
-export const isSamePath = (one: string, other: string): boolean => posix.relative(one, other) === '';
 
 /** Only the container knows the name of an anonymous volume, or the directory that a runbook deployed from. */
 export function locateInContainers(
@@ -31,8 +23,8 @@ export function locateInContainers(
     .toSorted((a, b) => Number(isRunning(b)) - Number(isRunning(a)))
     .flatMap(({ service, inspection }) =>
       inspection.Mounts.filter(({ Name, Source, Destination, RW }) =>
-        service.fullName === mount.service
-          ? isSamePath(Destination, mount.path)
+        service.fullName === mount.place.service.fullName
+          ? isSamePath(Destination, mount.place.path)
           : RW && service.backsUp === undefined && (Name ?? Source) === mount.source,
       ),
     )

@@ -3,11 +3,11 @@ import { runsSql } from '../../../../databases/recognise.ts';
 import { askOwn } from '../../../../support/own-question.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { Session } from '../../../deploy/session.ts';
+import { MARKER_PREFIX } from '../files/manifest.ts';
 import { inspectContainers } from '../stack/service-containers.ts';
 import { withServer } from './connect.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
 import { locate, locateInContainers } from './locate.ts';
-import { MARKER_PREFIX } from './read-mounts.ts';
 
 /** The file gets the owner and permissions of its directory. A bind mount of a single file gets no marker. */
 const APPEND = `name=$1 id=$2; shift 2
@@ -26,8 +26,9 @@ export async function writeMarker(session: Session, data: DataSet, id: string): 
   ]);
 }
 
-/** Many images declare volumes that they never use. */
-const needsMarker = ({ kind, hasTarget }: Mount): boolean => kind !== 'image' || hasTarget;
+/** Many images declare volumes that they never use. Of a disposable mount, the backup has only single paths. */
+const needsMarker = ({ isOfImage, hasTarget, disposable }: Mount): boolean =>
+  disposable === undefined && (!isOfImage || hasTarget);
 
 async function markMounts(session: Session, mounts: readonly Mount[], id: string): Promise<void> {
   const containers = await inspectContainers(session);

@@ -1,18 +1,19 @@
 // Accounts for every volume and bind mount: it gets a check, is disposable, or makes the drill inconclusive.
 import type { FileManifest } from '../files/manifest.ts';
 import { runsSql } from '../../../../databases/recognise.ts';
-import type { Aspect } from '../../../../model/aspect.ts';
 import type { Check } from '../../../../model/check.ts';
 import { unasked } from '../../../../support/own-question.ts';
+import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { nameOf } from '../../../../project/compose/names.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { findPath, sourceOf } from '../../../../project/mounts/lookup.ts';
+import type { Policy } from '../compare/aspects.ts';
 import { type DataMount, listDataMounts } from './data-mounts.ts';
 import { explainEmpty, mountFileChecks, readMountFiles, type Replicas } from './mount-files.ts';
-import { otherData, type Uncompared, withDisposableHint } from './other-data.ts';
+import { otherData, type Uncompared, adviceIfEmpty } from './other-data.ts';
 import { readServerData, type ServerData, serverDataMatches, sizeOf } from './server-data.ts';
 
-/** By the name of a volume or bind mount, prefixes of paths or keys that are not compared: the application changes them by itself. */
+/** By the name of a volume or bind mount, prefixes of paths, keys or databases that are not compared: the application changes them by itself. */
 export type LeaveOut = Readonly<Record<string, readonly string[]>>;
 
 export interface MountContents {
@@ -30,7 +31,7 @@ export interface MountContents {
 }
 
 /** SQL servers have their own checks. The first data directory of any other server stands for all of them. */
-const selectMounts = (all: readonly DataMount[]): DataMount[] =>
+const withoutSqlServers = (all: readonly DataMount[]): DataMount[] =>
   all.filter(
     (mount) =>
       !mount.server ||
@@ -52,6 +53,14 @@ function resolveLeaveOut({ stacks }: Session, leaveOut: LeaveOut): (mount: DataM
   return ({ source }) => bySource.get(source) ?? [];
 }
 
+/** Returns what is left out of the volumes of a database server. */
+export const leftOutOfServers =
+  (session: Session, leaveOut: LeaveOut) =>
+  ({ fullName }: ServiceFacts): string[] =>
+    listDataMounts(session)
+      .filter(({ server }) => server?.fullName === fullName)
+      .flatMap(resolveLeaveOut(session, leaveOut));
+
 export async function readMountContents(session: Session, leaveOut: LeaveOut): Promise<MountContents> {
   const leftOutOf = resolveLeaveOut(session, leaveOut);
   const volumes: Record<string, FileManifest> = {};
@@ -70,7 +79,7 @@ export async function readMountContents(session: Session, leaveOut: LeaveOut): P
     else servers[name] = found;
   };
   const mounts = listDataMounts(session);
-  await Promise.all(selectMounts(mounts).map(read));
+  await Promise.all(withoutSqlServers(mounts).map(read));
   return { mounts, volumes, replicas, servers, unread, leaveOut };
 }
 
@@ -84,12 +93,12 @@ function whyUnread({ disposable, place, isWritable }: DataMount): Uncompared | u
   return { reason: 'is only used by a backup sidecar', ...(!isWritable && { isAccepted: true }) };
 }
 
-export function mountChecks(session: Session, baseline: MountContents, loses: readonly Aspect[]): Check[] {
+export function mountChecks(session: Session, baseline: MountContents, policy: Policy): Check[] {
   const leftOutOf = resolveLeaveOut(session, baseline.leaveOut);
   const all = baseline.mounts ?? listDataMounts(session);
   const checks: Check[] = [];
   const uncompared = new Map<DataMount, Uncompared>();
-  for (const mount of selectMounts(all)) {
+  for (const mount of withoutSqlServers(all)) {
     const { name, server } = mount;
     const leaveOut = leftOutOf(mount);
     const [files, data] = [baseline.volumes[name], baseline.servers?.[name]];
@@ -98,14 +107,14 @@ export function mountChecks(session: Session, baseline: MountContents, loses: re
         session,
         mount,
         { files, replicas: baseline.replicas?.[name] },
-        { leaveOut, loses },
+        { leaveOut, policy },
       );
       checks.push(...own);
       if (own.length === 0) uncompared.set(mount, explainEmpty(session, mount, files, leaveOut));
     } else if (server && data && sizeOf(data) > 0) {
       const read = (): Promise<ServerData> => readServerData(session, server, leaveOut);
-      const check = serverDataMatches(nameOf(server, session.stacks), data, read);
-      checks.push(withDisposableHint(siblingsOf(mount, all), check));
+      const ifEmpty = adviceIfEmpty(siblingsOf(mount, all));
+      checks.push(serverDataMatches({ name: nameOf(server, session.stacks), ifEmpty }, data, read, policy));
     } else if (data) {
       const reason =
         'had no permanent data before the backup, so its restore was not tested. Fill it in `seed`';

@@ -1,7 +1,8 @@
 // Reports the volumes and bind mounts that no check compares. Unless they are disposable, the drill is inconclusive.
-import { advised } from '../../../../model/advised-text.ts';
-import { type Check, notChecked } from '../../../../model/check.ts';
+import type { Check } from '../../../../model/check.ts';
+import { notChecked, unproven } from '../../../../model/observation.ts';
 import { type DataMount, disposableLine } from './data-mounts.ts';
+import { found } from './wording/data.ts';
 
 export interface Uncompared {
   /** Follows the name of the mount in a sentence. */
@@ -37,31 +38,15 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
     const accepted = all.filter(([, { isAccepted }]) => isAccepted);
     const describe = (some: typeof all): string =>
       some.map(([{ name }, { reason }]) => `the mount "${name}" ${reason}`).join('; ');
-    if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
+    if (open.length === 0) return notChecked(found('mounts-not-compared', { mounts: describe(accepted) }));
     const own = new Set(open.flatMap(([, { advice }]) => advice ?? []));
     const advice = [...own, adviceFor(open.map(([mount]) => mount))].join('. ');
-    return {
-      unproven: advised(describe(open), advice),
+    return unproven(found('mounts-unproven', { mounts: describe(open), advice }), {
       excluded: accepted.map((one) => ({ what: describe([one]), count: 1 })),
-    };
+    });
   },
 });
 
-/** Adds the advice to a failure in which nothing was restored, as with a cache. */
-export const withDisposableHint = (mounts: readonly DataMount[], check: Check): Check => ({
-  ...check,
-  async observe() {
-    const seen = await check.observe();
-    if ('unproven' in seen || seen.data?.restored !== 0) return seen;
-    const [first] = seen.differences;
-    return first === undefined
-      ? seen
-      : {
-          ...seen,
-          detail: advised(
-            `the mount is empty after the restore (${first})`,
-            `Check that the \`backup\` function of the drill saves this mount, and that its \`restore\` function restores it. ${adviceFor(mounts)}`,
-          ),
-        };
-  },
-});
+/** For a mount of which nothing was restored, as with a cache. */
+export const adviceIfEmpty = (mounts: readonly DataMount[]): string =>
+  `Check that the \`backup\` function of the drill saves this mount, and that its \`restore\` function restores it. ${adviceFor(mounts)}`;

@@ -1,15 +1,21 @@
 // Compares the data of servers without SQL through their own clients: their files differ after every restore.
+import { Reading } from '../../../../databases/common/reading.ts';
+import { DIGITS } from '../../../../databases/common/row-digests.ts';
 import type { KeyDigests } from '../../../../databases/database.ts';
 import { databaseOf } from '../../../../databases/recognise.ts';
 import type { Check, Observation } from '../../../../model/check.ts';
 import { comparedWithFixtures } from '../../../../model/data.ts';
 import type { Numbers } from '../../../../model/contents.ts';
-import { count } from '../../../../support/count.ts';
 import { askOwn } from '../../../../support/own-question.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { countWhenReady } from '../../../restore/load/count-service.ts';
 import { readLogin } from '../../../restore/load/server-state.ts';
+import type { Policy } from '../compare/aspects.ts';
+import { compareDatabase } from '../compare/compare-databases.ts';
+import { describeDatabase } from '../compare/describe-database.ts';
+import { countData, observeTally } from '../compare/observe.ts';
+import { found } from '../compare/wording.ts';
 
 /** A server has either `keys` or `counts`. */
 export interface ServerData {
@@ -43,37 +49,53 @@ export const sizeOf = ({ keys, counts }: ServerData): number => keys.size + Obje
 const totalOf = ({ keys, counts }: ServerData): number =>
   Object.values(counts).reduce((sum, one) => sum + one, keys.size);
 
+interface DataServer {
+  readonly name: string;
+  /** What to do if none of its data is restored. */
+  readonly ifEmpty: string;
+}
+
 export const serverDataMatches = (
-  name: string,
+  server: DataServer,
   before: ServerData,
   read: () => Promise<ServerData>,
+  policy: Policy,
 ): Check => ({
-  name: `${name}: ${before.keys.size > 0 ? 'keys match' : 'no collection has shrunk'}`,
+  name: `${server.name}: ${before.keys.size > 0 ? 'keys match' : 'no collection has shrunk'}`,
   required: true,
   covers: ['volume contents'],
   doesNotProve:
     before.keys.size > 0
       ? 'keys that expire, values of module types, or that there are no additional keys'
       : 'the contents of documents: they are only counted',
-  async observe() {
-    const now = await read();
-    const counts = { restored: totalOf(now), expected: totalOf(before) };
-    const data = comparedWithFixtures(name, before.keys.size > 0 ? 'keys' : 'documents', counts);
-    return { ...compareServerData(before, now), data };
-  },
+  observe: async () => compareServerData(server, before, await read(), policy),
 });
 
-export function compareServerData(before: ServerData, now: ServerData): Observation {
-  const differing = [...before.keys].filter(([key, value]) => now.keys.get(key) !== value);
-  const missing = differing.filter(([key]) => !now.keys.has(key)).length;
-  const shrunk = Object.entries(before.counts)
-    .filter(([name, size]) => (now.counts[name] ?? 0) < size)
-    .map(([name, size]) => `${name}: expected at least ${size}, got ${now.counts[name] ?? 0}`);
-  const ofKeys = `${count(missing, 'key is', 'keys are')} missing, and ${count(differing.length - missing, 'key has', 'keys have')} a different value than before the backup`;
-  return {
-    compared: sizeOf(before),
-    mismatched: differing.length + shrunk.length,
-    ...(differing.length > 0 && shrunk.length === 0 && { detail: ofKeys }),
-    differences: [...(differing.length > 0 ? [ofKeys] : []), ...shrunk],
-  };
+/** The keys are the rows of a table without a name. */
+export function toReading({ keys, counts }: ServerData): Reading {
+  const reading = new Reading();
+  if (keys.size > 0) reading.startTable('', 'keys');
+  for (const [key, value] of keys) reading.take(key.slice(0, DIGITS) + value.slice(0, DIGITS));
+  for (const [name, size] of Object.entries(counts)) reading.addCounter(`the count of ${name}`, String(size));
+  return reading;
+}
+
+export async function compareServerData(
+  { name, ifEmpty }: DataServer,
+  before: ServerData,
+  now: ServerData,
+  policy: Policy,
+): Promise<Observation> {
+  const tally = await compareDatabase(toReading(before), toReading(now), policy);
+  const data =
+    before.keys.size > 0
+      ? countData(name, 'keys', tally.amountsOf('row'))
+      : comparedWithFixtures(name, 'documents', { restored: totalOf(now), expected: totalOf(before) });
+  const database = `the data of ${name}`;
+  const described = describeDatabase(tally, database);
+  const isLost = sizeOf(now) === 0 && described.faults.length > 0;
+  const faults = isLost
+    ? [found('database-not-restored', { database, advice: ifEmpty, names: [], total: 0 })]
+    : described.faults;
+  return observeTally(tally, { ...described, faults }, { compared: sizeOf(before), data });
 }

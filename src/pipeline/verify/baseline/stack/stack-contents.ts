@@ -2,23 +2,26 @@
 import { inventoryMatches } from '../inventory.ts';
 import { compareMounted, mountedFilesMatch, readMountedFiles } from '../mounted.ts';
 import { tasksRunning } from '../tasks.ts';
-import { runsSql } from '../../../../databases/recognise.ts';
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { Check } from '../../../../model/check.ts';
-import { once } from '../../../../support/once.ts';
 import type { Inventory, Objects } from '../../../../lab/swarm/inventory.ts';
-import type { ServiceFacts } from '../../../../project/compose/facts.ts';
-import { inWordsOf, nameOf } from '../../../../project/compose/names.ts';
+import { inWordsOf } from '../../../../project/compose/names.ts';
 import { deploymentOf } from '../../../deploy/deployment.ts';
 import { orchestratorOf } from '../../../deploy/orchestrator.ts';
 import { servicesOf, type Session } from '../../../deploy/session.ts';
 import { containersRunning } from './containers-running.ts';
-import { type LeaveOut, mountChecks, type MountContents, readMountContents } from './mount-contents.ts';
+import {
+  type LeaveOut,
+  leftOutOfServers,
+  mountChecks,
+  type MountContents,
+  readMountContents,
+} from './mount-contents.ts';
 import { readProjectSecrets } from './project-secrets.ts';
 import { rebuiltInventoryMatches } from './rebuilt-inventory.ts';
 import { describeProjects, describeSwarm, type ObjectsByKind } from './rebuilt-objects.ts';
 import { inspectContainers, isRunning } from './service-containers.ts';
-import { databaseChecks, databaseReader, sqlOf, type StackDatabase } from './stack-database.ts';
+import { readStackDatabases, type StackDatabase, stackDatabaseChecks } from './stack-database.ts';
 
 export type { LeaveOut };
 
@@ -41,51 +44,40 @@ export interface ChecksOptions {
    * secrets and roles must not. Default: on a swarm that `restore` has started, after a runbook, and for a Compose project.
    */
   readonly isRebuilt?: boolean;
+  /** Whether every difference in files and databases fails, also one that no application would notice, such as a timestamp. Default false. */
+  readonly strict?: boolean;
 }
-
-const sqlServersOf = (session: Session): (readonly [name: string, service: ServiceFacts])[] =>
-  servicesOf(session)
-    .filter(runsSql)
-    .map((service) => [nameOf(service, session.stacks), service]);
 
 const readSecrets = (session: Session): Promise<Objects> =>
   orchestratorOf(session).storesSecrets ? readMountedFiles(session.swarm) : readProjectSecrets(session);
 
 export async function readStackContents(session: Session, leaveOut: LeaveOut): Promise<StackContents> {
-  const readDatabase = databaseReader(session);
   const [mounts, databases, mounted, containers] = await Promise.all([
     readMountContents(session, leaveOut),
-    Promise.all(
-      sqlServersOf(session).map(async ([name, service]) => [name, await readDatabase(service)] as const),
-    ),
+    readStackDatabases(session, leftOutOfServers(session, leaveOut)),
     readSecrets(session),
     orchestratorOf(session).creates === 'containers' ? inspectContainers(session) : undefined,
   ]);
   // A runbook need not keep the container of a finished job.
   const projects = containers && describeProjects(containers.filter(isRunning));
-  return { ...mounts, databases: Object.fromEntries(databases), mounted, projects };
+  return { ...mounts, databases, mounted, projects };
 }
 
 export function stackChecks(
   session: Session,
   baseline: Baseline,
-  { loses = [], isRebuilt = !orchestratorOf(session).hasNodes }: ChecksOptions,
+  { loses = [], isRebuilt = !orchestratorOf(session).hasNodes, strict = false }: ChecksOptions,
 ): Check[] {
   const { databases, mounted } = baseline;
-  const readDatabase = databaseReader(session);
+  const policy = { loses, isStrict: strict };
   const checks: Check[] = [
     orchestratorOf(session).creates === 'containers'
       ? containersRunning(session)
       : tasksRunning(session.swarm),
     withAdaptations(session, inventoryCheck(session, baseline, { loses, isRebuilt })),
     ...(Object.keys(mounted).length > 0 ? [secretsMatch(session, mounted)] : []),
-    ...sqlServersOf(session).flatMap(([name, service]) => {
-      const before = databases[name];
-      const read = once(() => readDatabase(service));
-      const hasNewAccounts = session.newAccounts?.has(service.fullName);
-      return before ? databaseChecks(name, sqlOf(service), before, read, { hasNewAccounts, isRebuilt }) : [];
-    }),
-    ...mountChecks(session, baseline, loses),
+    ...stackDatabaseChecks(session, databases, policy, isRebuilt),
+    ...mountChecks(session, baseline, policy),
   ];
   return checks.map((check) => inWordsOf(session.stacks, check));
 }
@@ -93,7 +85,7 @@ export function stackChecks(
 function inventoryCheck(
   session: Session,
   { inventory, projects }: Baseline,
-  { loses, isRebuilt }: Required<ChecksOptions>,
+  { loses, isRebuilt }: Required<Omit<ChecksOptions, 'strict'>>,
 ): Check {
   const { swarm } = session;
   // The inventory of a swarm does not include the containers of a Compose project.

@@ -2,13 +2,17 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { Worker } from 'node:worker_threads';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { FILE_ASPECTS, type Aspect } from '../../../../../../src/model/aspect.ts';
 import { firstResponseId, namesOwnWrite } from '../../../../../../src/model/own-writes.ts';
 import { compareFiles } from '../../../../../../src/pipeline/verify/baseline/files/compare-files.ts';
-import { isBefore, nameOf, type Entry } from '../../../../../../src/pipeline/verify/baseline/files/entry.ts';
-import { entriesOf, keepManifest } from '../../../../../../src/pipeline/verify/baseline/files/manifest.ts';
+import { nameOf, sortKey, type Entry } from '../../../../../../src/pipeline/verify/baseline/files/entry.ts';
+import {
+  type FileManifest,
+  keepManifests,
+} from '../../../../../../src/pipeline/verify/baseline/files/keep-manifests.ts';
 
 const file = (path: string, more: Partial<Entry> = {}): Entry => ({
   path,
@@ -46,9 +50,14 @@ const text = (...entries: readonly Entry[]): string =>
     .map((line) => `${JSON.stringify(line)}\n`)
     .join('')
     .replaceAll(/[\u0080-\u00ff]/g, (byte) => `\\u00${byte.charCodeAt(0).toString(16)}`);
-async function* inPieces(of: string, bytes = 7): AsyncGenerator<Buffer> {
+function* inPieces(of: string, bytes: number): Generator<Buffer> {
   for (let at = 0; at < of.length; at += bytes) yield Buffer.from(of.slice(at, at + bytes));
 }
+const END = '#["end", []]\n';
+const keepAll = (lines: string, bytes = 7) =>
+  keepManifests(Readable.from(inPieces(lines, bytes), { objectMode: false }));
+const keepOne = async (lines: string, bytes?: number) =>
+  (await keepAll(lines + END, bytes))[0] as FileManifest;
 
 describe('a difference belongs to one aspect', () => {
   const attributes = { 'user.comment': 'c1', 'system.posix_acl_access': 'a1' };
@@ -379,7 +388,7 @@ describe('names', () => {
       file(bytes(name)),
     );
     for (const [index, entry] of inOrder.entries())
-      expect(inOrder.map((one) => isBefore(entry, one))).toEqual(inOrder.map((_, at) => index < at));
+      expect(inOrder.map((one) => sortKey(entry) < sortKey(one))).toEqual(inOrder.map((_, at) => index < at));
   });
 
   test('are shown as text, and escaped where that would mislead', () => {
@@ -400,8 +409,7 @@ describe('names', () => {
 
 describe('lines', () => {
   const entries = [root, file('f', { mtime: '9007199254740993.000000001' }), file('not-utf8-\u00ff\n')];
-  const read = async (lines: string, bytes?: number): Promise<Entry[]> =>
-    all(entriesOf(inPieces(lines, bytes)));
+  const read = async (lines: string, bytes?: number): Promise<Entry[]> => all(await keepOne(lines, bytes));
 
   test('come whole however they are cut in pieces', async () => {
     for (const bytes of [1, 7, 100_000]) expect(await read(text(...entries), bytes)).toEqual(entries);
@@ -418,7 +426,7 @@ describe('a manifest', () => {
     vi.unstubAllEnvs();
     await rm(home, { recursive: true });
   });
-  const keep = (...entries: readonly Entry[]) => keepManifest(inPieces(text(...entries)), async () => []);
+  const keep = (...entries: readonly Entry[]) => keepOne(text(...entries));
 
   test('can be read repeatedly, and leaves no file in a directory', async () => {
     const manifest = await keep(root, file('f'));
@@ -434,10 +442,8 @@ describe('a manifest', () => {
     expect(await keep(root, file('f'))).not.toEqual(await keep(root, file('g')));
   });
 
-  test('is none if the program has failed', async () => {
-    const failed = new Error('exit code 1');
-    const keeping = keepManifest(inPieces(text(root)), () => Promise.reject(failed));
-    await expect(keeping).rejects.toBe(failed);
+  test('is none for a mount that the program has not read to its end', async () => {
+    expect(await keepAll(text(root) + END + text(root, file('f')))).toMatchObject([{ entries: 1 }]);
   });
 });
 
@@ -448,19 +454,22 @@ test('memory is the same however many files there are: lines of 25 MB in a heap 
     async function* lines(count) {
       for (let from = 0; from < count; from += 500)
         yield Buffer.from(Array.from({ length: 500 }, (_, index) => line(from + index)).join(''));
+      yield Buffer.from('#["end", []]\\n');
     }
     (async () => {
-      const [{ keepManifest, entriesOf }, { compareFiles }] = await Promise.all([import(manifest), import(compare)]);
-      const baseline = await keepManifest(lines(125000), async () => []);
-      const { compared, mismatched } = await compareFiles(baseline, entriesOf(lines(124000)));
+      const [{ keepManifests }, { compareFiles }] = await Promise.all([import(manifest), import(compare)]);
+      const keep = async (count) => (await keepManifests(require('node:stream').Readable.from(lines(count), { objectMode: false })))[0];
+      const { compared, mismatched } = await compareFiles(await keep(125000), await keep(124000));
       parentPort.postMessage({ compared, mismatched });
     })();`;
   const worker = new Worker(program, {
     eval: true,
     execArgv: [],
     workerData: {
-      manifest: new URL('../../../../../../dist/pipeline/verify/baseline/files/manifest.js', import.meta.url)
-        .href,
+      manifest: new URL(
+        '../../../../../../dist/pipeline/verify/baseline/files/keep-manifests.js',
+        import.meta.url,
+      ).href,
       compare: new URL(
         '../../../../../../dist/pipeline/verify/baseline/files/compare-files.js',
         import.meta.url,

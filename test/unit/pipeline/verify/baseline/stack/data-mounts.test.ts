@@ -42,7 +42,7 @@ test('lists every writable mount, with the server whose data it has', async () =
 
 test('excludes nested mounts and disposable subdirectories from a bind mount', async () => {
   const mount = (await list('/srv/shop/tmp')).find(({ name }) => name === '/srv/shop');
-  expect(mount).toMatchObject({ foreign: ['db', 'tmp'], disposable: undefined });
+  expect(mount).toMatchObject({ excluded: ['/db', '/tmp'], disposable: undefined });
 });
 
 test.for(['keys', 'web:/scratch', '/srv/shop'])(
@@ -56,11 +56,21 @@ test.for(['keys', 'web:/scratch', '/srv/shop'])(
   },
 );
 
-test('reports collections that have shrunk or vanished, but not those that have grown', () => {
+const SERVER = { name: 'db', ifEmpty: 'Declare it' };
+
+test('reports collections that have shrunk or vanished, but not those that have grown', async () => {
   const before = { keys: new Map(), counts: { orders: 5, users: 2, events: 1 } };
-  expect(compareServerData(before, { ...before, counts: { orders: 4, events: 3 } })).toMatchObject({
-    differences: ['orders: expected at least 5, got 4', 'users: expected at least 2, got 0'],
-  });
+  const seen = await compareServerData(SERVER, before, { ...before, counts: { orders: 4, events: 3 } }, {});
+  expect(seen.reasons).toMatchObject([
+    { code: 'counter-lower', params: { name: 'the count of orders' } },
+    { code: 'counter-lower', params: { name: 'the count of users' } },
+  ]);
+});
+
+test('suggests declaring a server disposable if nothing of it was restored', async () => {
+  const before = { keys: new Map(), counts: { orders: 5 } };
+  const seen = await compareServerData(SERVER, before, { ...before, counts: {} }, {});
+  expect(seen.reasons).toMatchObject([{ code: 'database-not-restored', advice: ['Declare it'] }]);
 });
 
 test.for([true, false])('accepts an empty mount only if it was filled later: %s', async (isFilled) => {

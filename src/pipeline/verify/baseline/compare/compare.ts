@@ -1,0 +1,141 @@
+// The one exact comparison. It walks sorted lists of items side by side, so only a batch of each is in memory, and judges each item.
+import { posix } from 'node:path';
+import type { Aspect } from '../../../../model/aspect.ts';
+import type { Item, ItemAspect, Items } from '../../../../model/item.ts';
+import { declare, type Policy, RULES, weigh, type Weight } from './aspects.ts';
+import { join } from './join.ts';
+
+export interface Versions {
+  readonly before: Items;
+  /** The same data after the backup job. What has changed meanwhile may be in the backup in either state. */
+  readonly after?: Items | undefined;
+  readonly restored: Items;
+}
+
+/** One aspect that an item has. */
+export interface Seen {
+  readonly aspect: ItemAspect;
+  readonly declared: Aspect;
+  /** Undefined if it is equal. */
+  readonly weight: Weight | undefined;
+}
+
+export interface Judged {
+  readonly item: Item;
+  readonly restored?: Item | undefined;
+  /** `volatile`: changed during the backup job. `rewritten`: changed by the restored application. */
+  readonly outcome: 'in both' | 'missing' | 'extra' | 'volatile' | 'rewritten';
+  /** For rows that all have the same outcome, how many they are. */
+  readonly count: number;
+  readonly seen: readonly Seen[];
+}
+
+export type Take = (judged: Judged) => void;
+
+/** These are absent while a job has stopped the application. */
+const LOCK_FILE = /[./](?:pid|lock)$/i;
+
+/** Calls `take` with each item in the order of the keys, and with the rows of a table after that table. */
+export async function compare(
+  { before, after, restored }: Versions,
+  policy: Policy,
+  take: Take,
+): Promise<void> {
+  /** What is on one side only. */
+  const absent = new Set<string>();
+  /** Single rows and files come and go. A whole table or directory that vanishes during the job, and is not in the backup, is lost. */
+  const removed = new Set<string>();
+  const isRemoved = ({ kind, name }: Item): boolean =>
+    kind === 'table' || kind === 'directory' || (kind === 'file' && removed.has(posix.dirname(name)));
+
+  await join([before, after ?? [], restored], ([was, later, is]) => {
+    const item = (was ?? later ?? is) as Item;
+    const then = after ? later : was;
+    const isPart = item.partOf?.some((name) => absent.has(name));
+    if (isPart || (!was !== !is && (item.kind === 'definition' || item.kind === 'privilege')))
+      absent.add(item.name);
+    if (isPart) return undefined;
+    if (was && !then && item.kind === 'directory') removed.add(item.name);
+    const judged = judge(was, was && !then && !is && isRemoved(was) ? was : then, is, policy);
+    take(judged);
+    return item.rows && compareRows(judged, then, policy, take);
+  });
+}
+
+function judge(was: Item | undefined, then: Item | undefined, is: Item | undefined, policy: Policy): Judged {
+  const item = (was ?? then ?? is) as Item;
+  const volatile = { item, outcome: 'volatile', count: 1, seen: [] } as const;
+  if (!was && !then) return onOneSide(item, 'extra', policy);
+  if (!was || !then) return volatile;
+  const { kind, presence, name } = was;
+  const differs = (other: Item): boolean =>
+    kind !== 'counter' && was.aspects[presence] !== other.aspects[presence];
+  const wasWritten = differs(then) || was.version !== then.version;
+  if (!is)
+    return wasWritten && kind === 'file' && LOCK_FILE.test(`/${name}`)
+      ? volatile
+      : onOneSide(was, 'missing', policy);
+  if (differs(then) || (wasWritten && differs(is))) return volatile;
+  const seen = compareAspects(was, is, policy).map((one) =>
+    one.weight && then !== was && isExcused(one.aspect, was, then, is) ? { ...one, weight: undefined } : one,
+  );
+  return { item, restored: is, outcome: 'in both', count: 1, seen };
+}
+
+/** Whether the job has changed the aspect, and the restore has what the job left. */
+const isExcused = (aspect: ItemAspect, was: Item, then: Item, is: Item): boolean =>
+  was.aspects[aspect] !== then.aspects[aspect] && holds(aspect, then, is) !== false;
+
+function holds(aspect: ItemAspect, { aspects: was }: Item, { aspects: is }: Item): boolean | undefined {
+  const rule = RULES[aspect].holds;
+  if (was[aspect] !== is[aspect]) return rule ? rule(was[aspect], is[aspect]) : false;
+  return was[aspect] === undefined ||
+    (aspect === 'mtime below a second' && was[aspect].endsWith('.000000000'))
+    ? undefined
+    : true;
+}
+
+function compareAspects(was: Item, is: Item, policy: Policy): Seen[] {
+  const isSameType = was.aspects.type === is.aspects.type;
+  const aspects = isSameType ? Object.keys({ ...was.aspects, ...is.aspects }) : ['type'];
+  const seen: Seen[] = [];
+  for (const aspect of aspects as ItemAspect[]) {
+    const isEqual =
+      (aspect === 'type' && isSameType) || policy.skips?.includes(aspect)
+        ? undefined
+        : holds(aspect, was, is);
+    if (isEqual === undefined) continue;
+    const declared = declare(aspect, was, is);
+    seen.push({ aspect, declared, weight: isEqual ? undefined : weigh(aspect, declared, was, policy) });
+  }
+  return seen;
+}
+
+function onOneSide(item: Item, outcome: 'missing' | 'extra', policy: Policy): Judged {
+  const { presence: aspect } = item;
+  const declared = aspect === 'directories' ? 'content' : declare(aspect, item, item);
+  const isTolerated =
+    policy.skips?.includes(aspect) ||
+    (outcome === 'extra' && (policy.toleratesExtra || RULES[aspect].mayAppear));
+  const weight = isTolerated ? 'ignore' : weigh(aspect, declared, item, policy);
+  return { item, outcome, count: 1, seen: [{ aspect, declared, weight }] };
+}
+
+/** Reads single rows only if the table is in all versions, and its digests differ. */
+async function compareRows(table: Judged, then: Item | undefined, policy: Policy, take: Take): Promise<void> {
+  const { item, restored, outcome, seen } = table;
+  const [was, later, is] = [item.rows, then?.rows, restored?.rows];
+  if (!was) return;
+  const row: Item = { ...item, kind: 'row' };
+  if (outcome !== 'in both' || !later || !is) return take({ item: row, outcome, count: was.count, seen });
+  if (was.digest === is.digest && was.digest === later.digest) {
+    const equal = { aspect: item.presence, declared: declare(item.presence, item, item), weight: undefined };
+    return take({ item: row, outcome, count: was.count, seen: [equal] });
+  }
+  const versions = {
+    before: was.items(),
+    after: later === was ? undefined : later.items(),
+    restored: is.items(),
+  };
+  await compare(versions, policy, take);
+}
