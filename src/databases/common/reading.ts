@@ -121,9 +121,12 @@ export class Reading {
 
   /** Takes a line of a reader's output. */
   take(text: string): void {
-    if (text === OWN_ROW) return void this.ownRows++;
-    if (!text.startsWith('[')) return this.#rows?.add(text);
-    const line = JSON.parse(text) as Line;
+    if (text === OWN_ROW) this.ownRows++;
+    else if (text.startsWith('[')) this.#takeItem(JSON.parse(text) as Line);
+    else this.#rows?.add(text);
+  }
+
+  #takeItem(line: Line): void {
     if (line[0] === 'table') this.startTable(line[1], line[2]);
     else if (line[0] === 'counter') this.addCounter(line[1], line[2], [line[3]]);
     else if (line[0] === 'definition') this.addDefinition(line[1], line[2], line[3], line[4]);

@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { isFinding } from '../../support/errors.ts';
 import { reportFact, step } from '../../support/trace.ts';
-import type { Session } from '../../pipeline/deploy/session.ts';
 import { copiesOf } from '../../project/drill-file/targets.ts';
 import { findBackup } from '../stored-backup/find-backup.ts';
 import { isWithin } from '../../project/mounts/project.ts';

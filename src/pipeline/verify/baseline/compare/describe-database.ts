@@ -11,7 +11,7 @@ import { found, type Names } from './wording.ts';
 const ORDER = [
   'table-missing',
   'line-endings-changed',
-  'of a column',
+  'of a structure',
   'rows-lost',
   'rows-changed',
   'rows-added',
@@ -26,11 +26,11 @@ const ORDER = [
   'grants-changed',
 ];
 
-/** If a column is lost, every row differs. */
+/** If a column is lost, every row differs. An extension has many objects. */
 function rankOf({ code, params: { name } }: Finding): number {
-  const isColumn =
-    code.startsWith('definition-') && typeof name === 'string' && /^(?:column|table) /.test(name);
-  const rank = ORDER.indexOf(isColumn ? 'of a column' : code);
+  const isStructure =
+    code.startsWith('definition-') && typeof name === 'string' && /^(?:column|table|extension) /.test(name);
+  const rank = ORDER.indexOf(isStructure ? 'of a structure' : code);
   return rank < 0 ? ORDER.length : rank;
 }
 

@@ -62,8 +62,10 @@ export class EntryList {
         failing.some(({ aspect }) => OF_CONTENT.test(aspect)) ? 'content' : 'metadata',
         difference,
       );
-    if (this.#whole?.judged.outcome === outcome && item.name.startsWith(`${this.#whole.path}/`))
-      return void this.#whole.within++;
+    if (this.#whole?.judged.outcome === outcome && item.name.startsWith(`${this.#whole.path}/`)) {
+      this.#whole.within++;
+      return;
+    }
     this.#whole = item.kind === 'directory' ? difference : undefined;
     this.#add(outcome, difference);
   }
