@@ -220,6 +220,14 @@ const LOST_DEFINITIONS = [
     missing('pg_trgm'),
   ),
   fault('an excluded view', dump(VIEW, '--exclude-table=open_orders'), missing('open_orders')),
+  fault(
+    "a plain dump lacks the database's search path",
+    dump('ALTER DATABASE shop SET search_path = app, public;'),
+    {
+      ...missing('settings of the database'),
+      advice: ['--create'],
+    },
+  ),
   fault('row security is off', without('ROW SECURITY', POLICY), changed('orders')),
   fault(
     'an unpopulated materialized view',
@@ -308,6 +316,14 @@ const WARNED = [
     code: 'grants-changed',
     names: /reporter|orders/,
   }),
+  warning(
+    '--no-acl, with a grant on a function of the server',
+    dump('GRANT EXECUTE ON FUNCTION pg_ls_waldir TO PUBLIC;', '--no-acl'),
+    {
+      code: 'grants-changed',
+      names: 'pg_ls_waldir',
+    },
+  ),
   warning('--no-comments', dump("COMMENT ON TABLE orders IS 'since 2020';", '--no-comments'), {
     code: 'comments-changed',
     names: 'orders',

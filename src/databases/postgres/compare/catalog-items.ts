@@ -59,7 +59,7 @@ export function addCatalog(reading: Reading, rows: readonly CatalogRow[], users:
     const [, role] = first.key;
     const isSetting = first.catalog === 'pg_db_role_setting' && (!role || users.includes(unquote(role)));
     const fields = merge(parts.map((row) => (isSetting ? row.access : row.definition)));
-    const isDefined = Object.keys(fields).length > 0;
+    const isDefined = first.isOwn && Object.keys(fields).length > 0;
     if (isDefined) {
       const presence = presenceOf(first.catalog, fields);
       const essential = Object.entries({ ...fields, ...merge(parts.map((row) => row.reprinted)) }).filter(

@@ -9,6 +9,8 @@ export type Fields = Readonly<Record<string, unknown>>;
 export interface CatalogRow {
   readonly catalog: string;
   readonly key: readonly (string | null)[];
+  /** False for an object of the server or of an extension, which is listed because its privileges were changed. */
+  readonly isOwn: boolean;
   readonly definition: Fields;
   /** Who may do what with it. */
   readonly access: Fields;
@@ -50,19 +52,20 @@ export function selectRows(catalog: Catalog, { reprints = false } = {}): string 
     const sql = reprintColumn(catalog, column);
     return sql === undefined ? [] : `'${column.name}', ${sql}`;
   });
-  return `SELECT '${name}' AS catalog, ARRAY[${keyColumns.join(', ')}]::text[] AS key,
+  const { isListed, isOwn = 'true' } = conditionsOf(catalog);
+  return `SELECT '${name}' AS catalog, ARRAY[${keyColumns.join(', ')}]::text[] AS key, ${isOwn} AS "isOwn",
     ${object(compared.filter((column) => !isAccess(column)))} AS definition,
     ${object(compared.filter(isAccess))} AS access,
     jsonb_strip_nulls(jsonb_build_object(${reprinted.join(', ')})) AS reprinted
-    FROM pg_catalog.${name} t WHERE ${conditionOf(catalog)}`;
+    FROM pg_catalog.${name} t WHERE ${isListed}`;
 }
 
 /** Which rows are about objects of users. */
-function conditionOf(catalog: Catalog): string {
+function conditionsOf(catalog: Catalog): { readonly isListed: string; readonly isOwn?: string } {
   const { name, isShared, columns, foreignKeys, key } = catalog;
   const special = CONDITIONS[name];
-  if (special !== undefined) return special;
-  if (isShared) return 'true';
+  if (special !== undefined) return { isListed: special };
+  if (isShared) return { isListed: 'true' };
   const has = (column: string): boolean => columns.some((one) => one.name === column);
   const [first = ''] = key;
   const [classId, oid] = has('oid')
@@ -80,7 +83,7 @@ function conditionOf(catalog: Catalog): string {
     privileges && name !== 'pg_default_acl'
       ? ` OR t.${privileges.name} IS DISTINCT FROM (SELECT p.initprivs FROM pg_init_privs p WHERE p.classoid = ${classId} AND p.objoid = ${oid} AND p.objsubid = ${part})`
       : '';
-  return `(${isUsers}${isChanged})${ofTables}`;
+  return { isListed: `(${isUsers}${isChanged})${ofTables}`, ...(isChanged && { isOwn: isUsers }) };
 }
 
 const CONDITIONS: Readonly<Record<string, string>> = {

@@ -56,6 +56,7 @@ export function countData(name: string, unit: string, { equal, ...others }: Amou
     unit,
     restored: equal + changed + added,
     expected: { count: equal + changed + missing, from: 'fixtures' },
+    missing,
     ...Object.fromEntries(Object.entries(others).filter(([, count]) => count > 0)),
   };
 }
