@@ -1,6 +1,33 @@
 # The codes of findings, each with examples of its parameters and its text. See "Finding codes" in reports.md.
 # `npm run docs` generates this file.
 
+access-lost:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      aspect: mode
+      change: mode changed from 0755 to 0644
+    text: volume uploads lost the owner or permissions of 2026/rose.jpg, 2026/tulip.jpg (mode changed from 0755 to 0644)
+    advice: "Make the backup preserve both, as tar and `rsync -a --numeric-ids` do. If the application does not depend on this, declare `loses: ['mode']` in the drill"
+  - params:
+      mount: volume uploads
+      names:
+        - the top-level directory
+      total: 1
+      aspect: root directory
+      change: owner changed from 33:33 to 0:0
+    text: volume uploads lost the owner or permissions of the top-level directory (owner changed from 33:33 to 0:0)
+    advice: "Back up the directory itself, not only what is in it: `tar -C <directory> .` in place of `*`. If the application does not depend on this, declare `loses: ['root directory']` in the drill"
+account-missing:
+  - params:
+      database: database shop
+      account: web
+      advice: Back up the roles
+    text: the account web, which a service uses, is missing from the server of database shop
+    advice: "Back up the roles. If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
 acknowledged-write-missing:
   - params:
       id: order-17
@@ -25,6 +52,34 @@ attempt-failed-differently:
       expected: /wrong password/
       error: repository does not exist
     text: "expected it to fail with /wrong password/, got: repository does not exist"
+attributes-lost:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      aspect: extended attributes
+    text: volume uploads lost the extended attributes of 2026/rose.jpg, 2026/tulip.jpg
+    advice: "Make the backup preserve them: tar needs `--xattrs`, rsync `-X`, and cp `-a`. If the application does not depend on this, declare `loses: ['extended attributes']` in the drill"
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      aspect: file capabilities
+    text: volume uploads lost the file capabilities of 2026/rose.jpg, 2026/tulip.jpg
+    advice: "Make the backup preserve them: tar needs `--xattrs` (and `--xattrs-include='*'` to unpack), rsync `-X`, and cp `-a`. If the application does not depend on this, declare `loses: ['file capabilities']` in the drill"
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      aspect: ACLs
+    text: volume uploads lost the ACLs of 2026/rose.jpg, 2026/tulip.jpg
+    advice: "Make the backup preserve them: tar needs `--acls`, rsync `-A`, and cp `-a`. If the application does not depend on this, declare `loses: ['ACLs']` in the drill"
 autolock-off:
   - text: expected autolock on, got off
 backup-data-unused:
@@ -117,6 +172,10 @@ baseline-lacks-mounted-files:
         - file: /run/secrets/key in web
           reason: no task runs
     text: "the baseline has no file's bytes: /run/secrets/key in web (no task runs)"
+baseline-unreadable:
+  - params:
+      error: it changed during every attempt to copy it
+    text: "the baseline could not be read: it changed during every attempt to copy it"
 check-could-not-ask:
   - params:
       error: "the drill could not make this check: permission denied"
@@ -139,6 +198,19 @@ check-crashed:
       isTimeout: true
     text: "the check itself failed: waited 60 s for the engine of m1"
     advice: If the machine is slow or busy, set SWARM_DRILL_TIMEOUT_SCALE=5, which multiplies all of swarm-drill's own timeouts.
+comments-changed:
+  - params:
+      database: database shop
+      names:
+        - the comment on table public.orders
+      total: 1
+    text: "database shop differs in 1 comment: the comment on table public.orders"
+counter-lower:
+  - params:
+      database: database shop
+      name: sequence orders_id_seq
+    text: sequence orders_id_seq in database shop is lower than before the backup
+    advice: "Check that the backup includes it. If the application does not depend on this, declare `loses: ['sequences']` in the drill"
 counts-file-unusable:
   - params:
       error: "dumps/shop.sql.counts, line 3: expected a number without spaces in it"
@@ -217,9 +289,42 @@ database-not-counted-in-production:
     params:
       reason: the container is not running
     text: "db is not fully compared with production: not counted in production: the container is not running"
+database-not-restored:
+  - params:
+      database: database shop
+      names:
+        - orders
+        - tags
+      total: 7
+      advice: Add it to the backup job
+    text: "database shop was not restored (tables: orders, tags and 5 more)"
+    advice: Add it to the backup job
+  - params:
+      database: database shop
+      names: []
+      total: 0
+    text: database shop was not restored
+    advice: Check that the backup includes it
+database-unreadable:
+  - params:
+      database: database data/app.db
+      error: database disk image is malformed
+    text: the restored database data/app.db is unreadable (database disk image is malformed)
+    advice: Back it up with its own tool, or stop the application while it is copied
 database-without-rows:
   - subject: db
     text: "db: the database has no rows"
+defaults-changed:
+  - params:
+      database: database shop
+      name: the default character set or collation
+    text: the default character set or collation of database shop has changed, which affects only new tables
+definition-added:
+  - params:
+      database: database shop
+      name: index open_orders
+    text: index open_orders in database shop was not there before
+    advice: "Check that the restore starts from an empty database. If the application does not depend on this, declare `loses: ['schema']` in the drill"
 definition-changed:
   - subject: db
     params:
@@ -227,6 +332,13 @@ definition-changed:
       date: 2026-12-21
       definition: view open_orders
     text: view open_orders (db) has changed between 2026-12-20 and 2026-12-21
+definition-differs:
+  - params:
+      database: database shop
+      name: PRAGMA user_version
+      difference: was "7", is "0"
+    text: the definition of PRAGMA user_version in database shop has changed (was "7", is "0")
+    advice: "Check the options of the dump command. If the application does not depend on this, declare `loses: ['schema']` in the drill"
 definition-gone:
   - subject: db
     params:
@@ -235,6 +347,13 @@ definition-gone:
       definition: trigger audit of orders
       because: production still has it
     text: "trigger audit of orders (db) is gone: it was there on 2026-12-20, but not on 2026-12-21 (production still has it)"
+definition-missing:
+  - params:
+      database: database shop
+      name: procedure tidy
+      advice: Add `--routines --events` to the dump command
+    text: procedure tidy in database shop was not restored
+    advice: "Add `--routines --events` to the dump command. If the application does not depend on this, declare `loses: ['schema']` in the drill"
 directory-gets-no-new-files:
   - subject: data
     params:
@@ -244,6 +363,17 @@ directory-gets-no-new-files:
       activeDays: 26
       periodDays: 28
     text: the directory data/media has had no new files for 60 days. Until 2026-10-21, it got new files on 26 of 28 days. The backup job might be copying a directory that is no longer used
+directory-missing:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 40
+      directory: "2026"
+      ifUnneeded: "If it needs no backup, add `uploads/2026: { empty: <reason> }` to `restore`"
+    text: "directory 2026 of volume uploads was not restored (40 files: 2026/rose.jpg, 2026/tulip.jpg and 38 more)"
+    advice: "Check the paths and exclude patterns of the backup. If it needs no backup, add `uploads/2026: { empty: <reason> }` to `restore`"
 drill-has-no-expectation:
   - params:
       proposal:
@@ -324,6 +454,13 @@ earlier-backup-unusable:
     params:
       error: repository is locked
     text: "uploads could not be compared with an older backup, because the drill could not use the older one: repository is locked"
+empty-directories-missing:
+  - params:
+      mount: volume uploads
+      names:
+        - tmp
+      total: 1
+    text: "volume uploads lacks 1 empty directory: tmp"
 empty-volume-unconfirmed:
   - subject: cache
     params:
@@ -336,6 +473,23 @@ engine-version-wrong:
       expected: "28"
       version: 27.5.1
     text: "m1: expected engine 28, got 27.5.1"
+entry-added:
+  - params:
+      entry: app.pid
+      within: 0
+    text: 'unexpected file or directory: "app.pid"'
+entry-changed:
+  - params:
+      entry: rose.jpg
+      changes:
+        - owner changed from 33:33 to 0:0
+        - mode changed from 0644 to 0600
+    text: "rose.jpg: owner changed from 33:33 to 0:0; mode changed from 0644 to 0600"
+entry-missing:
+  - params:
+      entry: "2026"
+      within: 40
+    text: 2026 is missing, with 40 entries in it
 equal-but-must-differ:
   - params:
       compared: 12
@@ -609,6 +763,16 @@ file-size-differs-from-production:
     text: "uploads/avatars/… is damaged: the size differs from production's, and the modification time is the same"
 file-times-not-kept:
   - text: this check needs the original modification times of the files, which the restore did not keep
+files-added:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      ifUnneeded: "If the application creates it, leave it out with `contents({ uploads: ['2026'] })`"
+    text: "volume uploads has 2 files that the baseline does not have: 2026/rose.jpg, 2026/tulip.jpg"
+    advice: "Check that the restore empties the mount first. If the application creates it, leave it out with `contents({ uploads: ['2026'] })`"
 files-assumed-deleted:
   - subject: uploads
     params:
@@ -631,6 +795,15 @@ files-became-smaller:
       before: 0
       now: 17
     text: "files that became smaller (uploads): 17 on 2026-12-21, up from 0 on 2026-12-20"
+files-changed:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+    text: volume uploads has different content in 2026/rose.jpg, 2026/tulip.jpg
+    advice: Check that the backup copies the current files unchanged
 files-changed-after-manifest:
   - subject: uploads
     params:
@@ -693,6 +866,15 @@ files-may-be-chunks:
     params:
       files: 12
     text: data has 12 files that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong
+files-missing:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+    text: "volume uploads lacks 2 files: 2026/rose.jpg, 2026/tulip.jpg"
+    advice: Check the paths and exclude patterns of the backup
 files-older-than-production:
   - subject: uploads
     params:
@@ -830,6 +1012,29 @@ git-repositories-damaged:
         - git
       hasMoreDirectories: false
     text: 1 of 7 git repositories in "data" is damaged, according to git fsck (in the subdirectory "git")
+grants-changed:
+  - params:
+      database: database shop
+      names:
+        - role reports
+        - the owner of table orders
+      total: 9
+    text: "database shop differs in 9 roles, owners or grants: role reports, the owner of table orders and 7 more"
+    advice: "If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
+hidden-entries-differ:
+  - params:
+      how: missing
+      folder: "2026"
+      entries: 2
+    text: 2 files or directories in folder 2026 are missing (file names are hidden, because a stored backup may contain personal data)
+  - params:
+      how: content
+      entries: 1
+    text: 1 file or directory at the top level has different contents (file names are hidden, because a stored backup may contain personal data)
+hidden-root-differs:
+  - params:
+      how: metadata
+    text: the top-level directory differs only in metadata, such as its owner, permissions or modification time
 identity-changed:
   - subject: cluster
     params:
@@ -981,6 +1186,12 @@ left-out-data-search-failed:
       service: radio
       error: "restic: repository is already locked"
     text: "music was not restored: service radio is excluded by `leave-out` in the drill file, and swarm-drill could not check whether the backup has data for this service: restic: repository is already locked"
+line-endings-changed:
+  - params:
+      database: database shop
+      name: function total()
+    text: the line endings in function total() in database shop have become CR LF
+    advice: "The dump has passed through a terminal: remove `-t` from `docker exec -t`, or add `-T` to `docker compose exec`"
 manager-count-wrong:
   - params:
       expected: 3
@@ -1023,11 +1234,24 @@ manifest-unreadable:
       error: the manifest /backups/swarm-drill-manifest.json.gz in snapshot 4f2a91c0 has the newer format 2, and this version reads format 1
       hint: Update swarm-drill on the machine that runs the drill.
     text: the manifest /backups/swarm-drill-manifest.json.gz in snapshot 4f2a91c0 has the newer format 2, and this version reads format 1. Update swarm-drill on the machine that runs the drill.
+marker-not-restored:
+  - text: the drill's marker was not restored, so the application may have created this data again
+    advice: Let the job and the runbook cover all of it, including hidden files, or declare it `empty` in `restore`
 materialized-view-not-refreshed:
   - params:
       view: public.near_tools
       error: could not connect to server "hq"
     text: 'the materialized view public.near_tools could not be refreshed: could not connect to server "hq"'
+metadata-changed:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      aspect: hard links
+    text: volume uploads differs in "hard links" for 2026/rose.jpg, 2026/tulip.jpg
+    advice: "If the application does not depend on this, declare `loses: ['hard links']` in the drill"
 more-flawed-files:
   - subject: uploads
     params:
@@ -1046,6 +1270,16 @@ more-objects-than-before:
       before: 310
       now: 312
     text: "large objects (db): 312 objects on 2026-12-21, up from 310 on 2026-12-20"
+mount-not-restored:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+      advice: Add it to the backup job and to `restore`
+    text: "volume uploads was not restored (files: 2026/rose.jpg, 2026/tulip.jpg)"
+    advice: Add it to the backup job and to `restore`
 mounted-file-changed:
   - subject: /run/secrets/db_password in web
     text: "mounted file: /run/secrets/db_password in web: its content has changed"
@@ -1116,8 +1350,18 @@ mounted-volume-replaced:
 mounted-volume-root-unwritable:
   - subject: "shop_web.1: /srv/files"
     text: "shop_web.1: /srv/files: the service's user can't create files in its root directory"
+mounts-not-compared:
+  - params:
+      mounts: the mount "cache" is disposable (rebuilt at start)
+    text: 'some mounts were not compared: the mount "cache" is disposable (rebuilt at start)'
 mounts-not-inspected:
   - text: volumes and bind mounts were not inspected
+mounts-unproven:
+  - params:
+      mounts: the mount "invoices" was empty before the backup, so its restore was not tested
+      advice: Write test data to it in `seed`
+    text: the mount "invoices" was empty before the backup, so its restore was not tested
+    advice: Write test data to it in `seed`
 new-task-not-running:
   - subject: web
     params:
@@ -1158,6 +1402,8 @@ no-application-files:
     text: there are no application files to check; "db-data" was skipped, because the database service "db" mounts it, so the drill treats it as the storage of that database
 no-comparable-counts:
   - text: no count of an earlier backup or of production is comparable with this backup
+no-data-to-compare:
+  - text: "there is no file or row to compare: add a `seed`, and check what `restore` declares `empty`"
 no-database-has-tables:
   - text: no database has tables
 no-directory-with-daily-files:
@@ -1203,6 +1449,10 @@ no-service-started:
     text: the restore has started no service
 no-sql-database:
   - text: the application has no SQL database
+no-stable-data:
+  - text: it has no data that stayed the same during the backup job
+no-tables-to-compare:
+  - text: "the database had no tables before the backup: add test data in `seed`"
 no-text-values:
   - text: the database has no text values that could be file names
 no-volumes-or-bind-mounts:
@@ -1242,6 +1492,8 @@ node-not-active:
       state: error
       error: certificate has expired
     text: "m1: expected active, got error certificate has expired"
+not-in-baseline:
+  - text: it did not exist before the backup job
 nothing-to-compare:
   - text: there was nothing to compare
 older-backups-gone:
@@ -1334,6 +1586,26 @@ partial-recovery-missed-rto:
       rtoSeconds: 3600
       isFullLonger: false
     text: even this partial recovery missed the RTO of 1 h, and a full one would take at least as long
+password-hash-changed:
+  - params:
+      names:
+        - web
+      total: 1
+    text: the password hash of web has changed
+password-rejected:
+  - params:
+      account: web
+      origins:
+        - DATABASE_URL of service web
+    text: "the database account web no longer accepts the password that the services are configured with (that password is set in: DATABASE_URL of service web)"
+    advice: "Back up the accounts with their passwords. If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
+password-untested:
+  - params:
+      names:
+        - web
+      total: 1
+    text: the password hash of web has changed, and no variable or secret of a service has the password to test it
+    advice: "Restore the accounts with their hashes. If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
 port-not-listening:
   - subject: web
     params:
@@ -1352,6 +1624,17 @@ port-not-listening:
     params:
       port: 80
     text: nothing listens on web:80
+privileges-lost:
+  - params:
+      database: database shop
+      account: web
+      advice: Back up the roles
+      names:
+        - the role writers
+        - INSERT/SELECT on table orders
+      total: 4
+    text: "the account web, which a service uses, has lost privileges in database shop: the role writers, INSERT/SELECT on table orders and 2 more"
+    advice: "Back up the roles. If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
 production-access-lost:
   - subject: uploads
     params:
@@ -1729,6 +2012,36 @@ routing-mesh-not-answering:
     params:
       error: "waited 45 s for an answer from w1: HTTP/1.1 502 Bad Gateway"
     text: "waited 45 s for an answer from w1: HTTP/1.1 502 Bad Gateway"
+rows-added:
+  - params:
+      database: database shop
+      table: tags
+      rows: 1
+    text: table tags in database shop has 1 row that the baseline does not have
+    advice: Check that the restore starts from an empty database, and that nothing writes to it between the baseline and the backup
+rows-changed:
+  - params:
+      database: database shop
+      table: orders
+      rows: 3
+      of: 50
+    text: the restore changed 3 of 50 rows of table orders in database shop
+    advice: Check the character set of the dump, and any step that edits it. `docker exec -t` changes its line endings
+rows-lost:
+  - params:
+      database: database shop
+      table: orders
+      rows: 30
+      of: 50
+    text: the restore lacks 30 of 50 rows of table orders in database shop
+    advice: Check that the backup makes a new dump each time, and excludes no rows from it
+  - params:
+      database: the data of cache
+      table: ""
+      rows: 5
+      of: 5
+    text: the restore lacks all 5 keys in the data of cache
+    advice: Check that the backup makes a new dump each time, and excludes no rows from it
 runbook-changes-host:
   - subject: restore.sh
     params:
@@ -1864,6 +2177,8 @@ secret-files-may-be-zeroed:
       files: 1
     text: uploads/credentials.json is filled with null bytes, and a manifest of version 0.3.0 does not say whether production had data there
     advice: Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command
+server-unreadable:
+  - text: "swarm-drill cannot read the data of this server: query it in `expect`"
 service-cannot-read-files:
   - subject: uploads
     params:
@@ -2011,6 +2326,15 @@ symlink-data-not-restored:
       symlinks: 2
     text: uploads has 2 symlinks to data outside the restored directory, and that data was not restored
     advice: To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data
+symlinks-changed:
+  - params:
+      mount: volume uploads
+      names:
+        - 2026/rose.jpg
+        - 2026/tulip.jpg
+      total: 2
+    text: "volume uploads lacks 2 symlinks, or has something else in their place: 2026/rose.jpg, 2026/tulip.jpg"
+    advice: "Back up symlinks as symlinks, as tar without `-h` and `rsync -a` do. If the application does not depend on this, declare `loses: ['symbolic links']` in the drill"
 symlinks-not-compared:
   - subject: uploads
     params:
@@ -2092,6 +2416,13 @@ table-lost-rows:
       part: bucket
       unit: objects
     text: "bucket invoices (minio): 12 objects on 2026-12-21, down from 4,200 on 2026-12-20"
+table-missing:
+  - params:
+      database: database shop
+      table: tags
+      rows: 3
+    text: table tags (3 rows) of database shop was not restored
+    advice: Check that the backup does not exclude it
 table-page-corrupt:
   - subject: db
     params:
