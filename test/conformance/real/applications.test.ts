@@ -16,9 +16,8 @@ const SERVERS = {
   },
   mariadb: {
     need: 'MariaDB',
-    // Without `--databases`, the dump lacks the collation of the database, which Gitea sets.
-    dump: ['mariadb-dump', '--databases', '--add-drop-database', 'shop'],
-    load: ['mariadb'],
+    dump: ['mariadb-dump', 'shop'],
+    load: ['mariadb', 'shop'],
     countTables: "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'shop'",
   },
 } as const;

@@ -22,7 +22,6 @@ const NOUNS: Readonly<Record<string, string>> = {
   pg_aggregate: 'function',
   pg_attrdef: 'column',
   pg_attribute: 'column',
-  pg_auth_members: 'role membership',
   pg_authid: 'role',
   pg_db_role_setting: 'the settings of',
   pg_default_acl: 'default privileges',
@@ -117,7 +116,7 @@ class Names {
     }
   }
 
-  of({ catalog, key, definition }: CatalogRow): string {
+  of({ catalog, key, definition, access }: CatalogRow): string {
     const parts = key.filter((one) => one !== null);
     const [first = '', second = ''] = parts;
     const noun = NOUNS[catalog] ?? catalog.replace(/^pg_/, '');
@@ -125,6 +124,8 @@ class Names {
     if (isRelation) return this.#relation(first);
     if (OF_PARTS.test(catalog)) return `${noun} ${second} of ${shortName(first)}`;
     if (OF_COMMENTS.test(catalog)) return `the comment on ${first}`;
+    if (catalog === 'pg_auth_members')
+      return `the membership of ${String(access['member'])} in ${String(access['roleid'])}`;
     if (catalog === 'pg_db_role_setting')
       return `${noun} ${key[1] ? `role ${key[1]}${key[0] ? ' in the database' : ''}` : 'the database'}`;
     if (catalog === 'pg_depend')

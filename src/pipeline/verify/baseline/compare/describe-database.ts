@@ -27,10 +27,11 @@ const ORDER = [
 ];
 
 /** If a column is lost, every row differs. An extension has many objects. */
-function rankOf({ code, params: { name } }: Finding): number {
-  const isStructure =
-    code.startsWith('definition-') && typeof name === 'string' && /^(?:column|table|extension) /.test(name);
-  const rank = ORDER.indexOf(isStructure ? 'of a structure' : code);
+export const isOfStructure = ({ code, params: { name } }: Finding): boolean =>
+  code.startsWith('definition-') && typeof name === 'string' && /^(?:column|table|extension) /.test(name);
+
+function rankOf(finding: Finding): number {
+  const rank = ORDER.indexOf(isOfStructure(finding) ? 'of a structure' : finding.code);
   return rank < 0 ? ORDER.length : rank;
 }
 

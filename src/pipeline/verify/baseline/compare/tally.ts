@@ -44,8 +44,10 @@ export class Tally {
     if (count === 0) return;
     const failing = seen.filter(({ weight }) => weight === 'fail');
     if (failing.length > 0) this.mismatched += count;
-    this.#countAmounts(judged, failing.length > 0);
     this.#countAspects(judged);
+    // The logs of a database file come and go. Its rows are counted instead.
+    if (item.presence === 'database files' && failing.length === 0) return;
+    this.#countAmounts(judged, failing.length > 0);
     if (outcome === 'missing' && item.kind === 'directory' && !this.#isInLostDirectory(item.name)) {
       this.#lostDirectory = item.name;
       if (this.lostDirectories.size < MOST_GROUPS) this.lostDirectories.add(item.name);

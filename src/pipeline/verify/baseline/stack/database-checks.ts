@@ -5,7 +5,7 @@ import type { ItemKind } from '../../../../model/item.ts';
 import { notChecked, unproven } from '../../../../model/observation.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { compareDatabase, ROWS, unreadable } from '../compare/compare-databases.ts';
-import { describeDatabase, missingTables } from '../compare/describe-database.ts';
+import { describeDatabase, isOfStructure, missingTables } from '../compare/describe-database.ts';
 import { countData, observeTally } from '../compare/observe.ts';
 import { found } from '../compare/wording.ts';
 import { allEqual, found as foundOfData } from './wording/data.ts';
@@ -96,9 +96,14 @@ async function observeRows(
   const isLost =
     tally.mismatched > 0 &&
     (!restored || (lost.total === tables && !restored.items.some(({ kind }) => kind === 'table')));
+  // Another check reports the schema, but this one comes first.
+  const hasCauses = kinds !== undefined && described.faults[0]?.code.startsWith('rows-');
+  const schema = hasCauses
+    ? describeDatabase(await compareDatabase(before, restored, policy, ['definition']), label).faults
+    : [];
   const faults = isLost
     ? [found('database-not-restored', { database: label, advice, ...lost })]
-    : described.faults;
+    : [...schema.filter(isOfStructure), ...described.faults];
   const rows = tally.amountsOf('row');
   return observeTally(
     tally,
