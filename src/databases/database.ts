@@ -63,8 +63,8 @@ export interface EmbeddedDatabase {
   /** Whether its own tool has written these statements. */
   isDump(dump: Dump): boolean;
   /**
-   * Returns the source of a Python module with `MAGIC` (the first bytes of a file), `SUFFIXES` (its auxiliary files) and `lines(path)`,
-   * which yields what a `Reading` takes, and raises `ValueError` if the file is unreadable.
+   * Returns the source of a Python module with `MAGIC` (the first bytes of a file), `SUFFIXES` (its auxiliary files) and `lines(path, own)`,
+   * which yields what a `Reading` takes, and raises `ValueError` if the file is unreadable. `own` is as in `ReadOptions`.
    */
   digestModule(): string;
   readonly advise: Advise;

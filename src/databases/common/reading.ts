@@ -52,7 +52,7 @@ type Line =
   | readonly ['definition', name: string, printed: string, normalised: string, partOf: readonly string[]]
   | readonly ['privileges', user: string, object: string | null, privileges: readonly string[]]
   | readonly ['marker', id: string]
-  | readonly ['error', reason: string];
+  | readonly ['error', reason: string, bytes: string];
 
 /** The comparison meets an item before its parts. */
 const ORDER: readonly ItemKind[] = ['table', 'definition', 'counter', 'privilege'];
@@ -63,6 +63,8 @@ export class Reading {
   ownRows = 0;
   /** Why the database could not be read to its end. */
   error: string | undefined;
+  /** Of a database file with an error: the digest of its bytes and those of its logs. */
+  bytes: string | undefined;
   /** The same definitions and grants, in the form of `readDatabaseObjects` and `readMariadbObjects`. */
   objects: DatabaseObjects | undefined;
   readonly #items: Item[] = [];
@@ -132,7 +134,7 @@ export class Reading {
     else if (line[0] === 'definition') this.addDefinition(line[1], line[2], line[3], line[4]);
     else if (line[0] === 'privileges') this.addPrivileges(line[1], line[2], line[3]);
     else if (line[0] === 'marker') this.markers.push(line[1]);
-    else this.error = line[1];
+    else [, this.error, this.bytes] = line;
   }
 }
 

@@ -48,12 +48,15 @@ def quote(name):
     return '"' + name.replace('"', '""') + '"'
 
 
-def read_table(database, name):
+def read_table(database, name, own):
     stored = [column for column in database.execute(f"PRAGMA table_xinfo({quote(name)})") if not column[6]]
     primary = [index for index, column in enumerate(stored) if column[5]]
     yield dumps(["table", name])
     for row in database.execute(f"SELECT {', '.join(quote(column[1]) for column in stored)} FROM {quote(name)} NOT INDEXED"):
-        yield (digest([row[index] for index in primary]) if primary else "") + digest(row)
+        if own and any(isinstance(one, str) and own.search(one) for one in row):
+            yield "-"
+        else:
+            yield (digest([row[index] for index in primary]) if primary else "") + digest(row)
 
 
 # A comment, or else a token: a text, a quoted name, a word or a sign.
@@ -66,7 +69,7 @@ def define(name, sql, part_of=()):
     return dumps(["definition", name, sql, " ".join(tokens), part_of])
 
 
-def read_database(database):
+def read_database(database, own):
     database.text_factory = lambda text: text.decode(errors="surrogateescape")
     # Applications keep the version of their schema here.
     for pragma in ("user_version", "application_id"):
@@ -79,15 +82,15 @@ def read_database(database):
             yield define(f"{kind} {name}", sql) if name == table else define(f"{kind} {name} of {table}", sql, [f"table {table}"])
             # A virtual table has no page: its rows are in shadow tables.
             if kind == "table" and page:
-                yield from read_table(database, name)
+                yield from read_table(database, name, own)
 
 
-def lines(path):
+def lines(path, own):
     with tempfile.TemporaryDirectory() as directory:
         copy = os.path.join(directory, "copy")
         copy_consistently(path, copy)
         try:
             with closing(sqlite3.connect(copy)) as database:
-                yield from read_database(database)
+                yield from read_database(database, own and re.compile(own))
         except sqlite3.Error as error:
             raise ValueError(str(error)) from error

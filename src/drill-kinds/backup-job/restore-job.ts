@@ -16,6 +16,7 @@ import { startServers } from '../../pipeline/restore/fill-servers.ts';
 import { type FoundBackup, restorerOf } from '../stored-backup/restorer.ts';
 import type { DataSet } from '../../pipeline/verify/baseline/job/data-set.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import { readLogins } from '../../pipeline/verify/baseline/stack/logins.ts';
 import type { TakenBackup } from './take-backup.ts';
 
 export interface RestoredJob {
@@ -32,7 +33,11 @@ export async function restoreJob(
   const { read, found } = backup;
   const restorer = restorerOf(read);
   const readRestored = (session: Session): Promise<Snapshot> =>
-    pause('read the restored data', () => readSnapshot(session, backup.data));
+    pause('read the restored data', async () => {
+      // A runbook may give the services new passwords.
+      const logins = read.drill.runbook ? await readLogins(session) : backup.data.logins;
+      return readSnapshot(session, { ...backup.data, logins });
+    });
   let snapshot: Snapshot | undefined;
   let queried: string[] = [];
   const beforeStart = async (session: Session): Promise<void> => {

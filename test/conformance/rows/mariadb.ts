@@ -61,6 +61,11 @@ const withAccounts = (before: string, restored: string): RoundTrip => ({
 });
 
 const GOOD = [
+  good('a server without an account but root', {
+    seed: sql(TABLES),
+    backup: 'mariadb-dump shop >shop.sql',
+    restore: 'sql <shop.sql',
+  }),
   good('a dump of many types', dump(TYPES), { strict: 'pass' }),
   good(
     '--single-transaction --hex-blob --skip-extended-insert',

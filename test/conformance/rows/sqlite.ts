@@ -59,6 +59,11 @@ const whole = (more: string): RoundTrip => ({
 
 const GOOD = [
   good('an archive with the -wal file', whole(MORE_IN_WAL), { strict: 'pass' }),
+  // The shell has this collation, and the drill's reader does not.
+  good(
+    'an archive of a database that needs an extension',
+    whole('CREATE TABLE versions (name TEXT COLLATE uint PRIMARY KEY) WITHOUT ROWID;'),
+  ),
   good('.backup', copied(EVERYTHING + MORE_IN_WAL, BACKUP)),
   good('VACUUM INTO', copied(`${EVERYTHING} PRAGMA user_version = 7; ${MORE_IN_WAL}`, VACUUM), {
     strict: 'fail',
@@ -76,6 +81,12 @@ const GOOD = [
     restore: INSTALL,
   }),
 ];
+
+/** With `write` and `read` commands, a TypeScript drill keeps its own records in the application. */
+const OWN_RECORD = good(
+  "a record of the drill's own",
+  afterRestore(copied('', BACKUP), sql("INSERT INTO tags VALUES ('first-response-1795690025259-1')")),
+);
 
 const LOST_ROWS = [
   fault('a copy without the -wal file', copied(MORE_IN_WAL, CP), {
@@ -191,6 +202,7 @@ const TOLERATED = [
 
 export const SQLITE_ROWS: readonly Row[] = [
   ...GOOD,
+  OWN_RECORD,
   ...LOST_ROWS,
   ...LOST_DEFINITIONS,
   ...LOST_FILE,

@@ -26,7 +26,7 @@ export const isOfUsers = ({ key }: CatalogRow): boolean =>
   !key.some((part) => part !== null && OWN_SCHEMAS.test(part));
 
 /** Tables for large values, whose names are numbers; temporary ones; and views of the server. */
-const OWN_SCHEMAS = /^(pg_(toast|temp_\d+|toast_temp_\d+)\b|information_schema\.)/;
+const OWN_SCHEMAS = /^(pg_(toast|temp(?:_\d+)?|toast_temp_\d+)\b|information_schema\.)/;
 
 /** Rows without a name that is unique, such as the triggers of foreign keys, are compared as a list. */
 function objectsIn(rows: readonly CatalogRow[], part: 'definition' | 'access'): Objects {

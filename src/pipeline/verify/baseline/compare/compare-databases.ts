@@ -2,7 +2,7 @@
 import type { Reading } from '../../../../databases/common/reading.ts';
 import type { Observation } from '../../../../model/check.ts';
 import type { Item, ItemKind } from '../../../../model/item.ts';
-import { observed } from '../../../../model/observation.ts';
+import { observed, unproven } from '../../../../model/observation.ts';
 import { withoutSecrets } from '../../../../support/redaction/names.ts';
 import type { Policy } from './aspects.ts';
 import { compare } from './compare.ts';
@@ -30,6 +30,20 @@ export async function compareDatabase(
   );
   return tally;
 }
+
+/** An application may use extensions of its own, without which its database file is unreadable. An exact copy is good all the same. */
+export const compareUnreadable = (
+  error: string,
+  bytes: string | undefined,
+  restored: readonly (string | undefined)[],
+): Observation =>
+  bytes !== undefined && restored.includes(bytes)
+    ? observed({
+        compared: 1,
+        differences: [],
+        detail: 'its rows cannot be read, but its bytes are unchanged',
+      })
+    : unproven(found('baseline-unreadable', { error: withoutSecrets(error) }));
 
 /** @param database its name in a sentence */
 export function unreadable(database: string, error: string): Observation {

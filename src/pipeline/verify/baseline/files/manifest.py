@@ -329,13 +329,22 @@ def write(text):
     sys.stdout.buffer.write(text.encode())
 
 
+def digest_all(path):
+    """Returns one digest of a database file and its logs."""
+    whole = sha256()
+    for suffix in (b"", *SUFFIXES):
+        with suppress(FileNotFoundError), open(path + suffix, "rb") as content:
+            whole.update(file_digest(content, "sha256").digest())
+    return whole.hexdigest()
+
+
 def read_database(mount, path, module):
     write(note("database", path.decode("latin-1"), module))
     try:
-        for line in DATABASES[module].lines(os.fsdecode(mount.path_of(path))):
+        for line in DATABASES[module].lines(os.fsdecode(mount.path_of(path)), REQUEST.get("own")):
             write(line + "\n")
     except ValueError as error:
-        write(dumps(["error", str(error)]) + "\n")
+        write(dumps(["error", str(error), digest_all(mount.path_of(path))]) + "\n")
     except OSError as error:
         refuse(path, error)
 

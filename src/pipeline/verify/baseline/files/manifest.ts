@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EMBEDDED_DATABASES } from '../../../../databases/all.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
+import { DRILL_WRITE } from '../../../../model/own-writes.ts';
 import { DrillError } from '../../../../support/errors.ts';
 import { type FileManifest, keepManifests } from './keep-manifests.ts';
 import { areNamesHidden } from './without-names.ts';
@@ -63,7 +64,7 @@ export async function readMounts(
     mounts: mounts.map(({ name, excluded, included = [] }) => ({ root: rootOf(name), excluded, included })),
     modules: withDatabases ? EMBEDDED_DATABASES.map((one) => one.digestModule()) : [],
     isLive,
-    ...(isLive && { markerPrefix: MARKER_PREFIX }),
+    ...(isLive ? { markerPrefix: MARKER_PREFIX } : { own: DRILL_WRITE.source }),
   };
   const running = await node.startTool({
     argv: ['python3', '-I', '-X', 'utf8', '-c', PROGRAM],

@@ -95,9 +95,10 @@ function databaseSubject(
   advice: string | undefined,
   [before, after, ...restored]: readonly (Reading | undefined)[],
 ): Omit<Subject, 'name' | 'unit' | 'hasTarget'> {
-  const toVersion = ({ items, markers, error }: Reading): Version => ({
+  const toVersion = ({ items, markers, error, bytes }: Reading): Version => ({
     items: () => [items],
     error,
+    bytes,
     hasMarker: markers.includes(baseline.marker),
     hasAnyMarker: markers.length > 0,
   });

@@ -6,10 +6,9 @@ import { notChecked, unproven } from '../../../../model/observation.ts';
 import { count } from '../../../../support/count.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { compare, type Versions } from '../compare/compare.ts';
-import { unreadable } from '../compare/compare-databases.ts';
+import { compareUnreadable, unreadable } from '../compare/compare-databases.ts';
 import { countData, type Described, observeTally } from '../compare/observe.ts';
 import { Tally } from '../compare/tally.ts';
-import { found } from '../compare/wording.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
 import { excuseRewrites } from './rewrites.ts';
 
@@ -20,6 +19,8 @@ export interface Version {
   readonly digest?: string;
   /** Why it could not be read to its end. */
   readonly error?: string | undefined;
+  /** As `Reading` has it. */
+  readonly bytes?: string | undefined;
   /** Whether it has the marker that was written into it before the job. */
   readonly hasMarker: boolean;
   readonly hasAnyMarker: boolean;
@@ -46,7 +47,12 @@ export async function observe(subject: Subject): Promise<Observation> {
   const { before, restored, hasStarted, policy } = subject;
   if (!before) return notChecked(foundOfData('not-in-baseline'));
   const error = before.error ?? subject.after?.error;
-  if (error !== undefined) return unproven(found('baseline-unreadable', { error }));
+  if (error !== undefined)
+    return compareUnreadable(
+      error,
+      before.bytes,
+      restored.map(({ bytes }) => bytes),
+    );
   // What the job has wiped, with its marker, must all be in the backup.
   const isWiped = before.hasMarker && !subject.after?.hasMarker;
   const isUnchanged = before.digest !== undefined && before.digest === subject.after?.digest;

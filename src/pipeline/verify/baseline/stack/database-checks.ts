@@ -4,7 +4,7 @@ import type { Check, Observation, Situation } from '../../../../model/check.ts';
 import type { ItemKind } from '../../../../model/item.ts';
 import { notChecked, unproven } from '../../../../model/observation.ts';
 import type { Policy } from '../compare/aspects.ts';
-import { compareDatabase, ROWS, unreadable } from '../compare/compare-databases.ts';
+import { compareDatabase, compareUnreadable, ROWS, unreadable } from '../compare/compare-databases.ts';
 import { describeDatabase, isOfStructure, missingTables } from '../compare/describe-database.ts';
 import { countData, observeTally } from '../compare/observe.ts';
 import { found } from '../compare/wording.ts';
@@ -53,6 +53,8 @@ export function serverChecks(database: ComparedDatabase, notCompared: string): C
       if (!restored)
         return notChecked(found('database-not-restored', { database: label, names: [], total: 0 }));
       const tally = await compareDatabase(before, restored, policyIn(policy, situation), [kind]);
+      // A server may have no accounts but those of its image.
+      if (tally.compared + tally.mismatched === 0) return notChecked(foundOfData('no-accounts-to-compare'));
       return observeTally(tally, describeDatabase(tally, label));
     };
   return [
@@ -85,7 +87,8 @@ async function observeRows(
   policy: Policy,
   kinds: readonly ItemKind[] | undefined,
 ): Promise<Observation> {
-  if (before.error !== undefined) return unproven(found('baseline-unreadable', { error: before.error }));
+  if (before.error !== undefined)
+    return compareUnreadable(before.error, before.bytes, [(await read())?.bytes]);
   const tables = before.items.filter(({ kind }) => kind === 'table').length;
   if (tables === 0 && needsTables) return unproven(foundOfData('no-tables-to-compare'));
   const restored = await read();

@@ -6,6 +6,8 @@ export const found = defineFindings({
   'no-data-to-compare': () =>
     'there is no file or row to compare: add a `seed`, and check what `restore` declares `empty`',
   'no-tables-to-compare': () => 'the database had no tables before the backup: add test data in `seed`',
+  'no-accounts-to-compare': () =>
+    'the server has no accounts other than those of its image, or the drill may not read them',
   'no-stable-data': () => 'it has no data that stayed the same during the backup job',
   'not-in-baseline': () => 'it did not exist before the backup job',
   'server-unreadable': () => 'swarm-drill cannot read the data of this server: query it in `expect`',
