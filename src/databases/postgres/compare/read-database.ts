@@ -9,7 +9,7 @@ import { addCatalog } from './catalog-items.ts';
 import { type CatalogRow, selectRows as selectCatalog } from './catalog-rows.ts';
 import { CAN_REPRINT, REPRINT } from './reprint.ts';
 import { STABLE_SESSION } from './session.ts';
-import { MARKERS, selectCounters, selectPrivileges, selectRows } from './statements.ts';
+import { COLUMN_DEFINITIONS, MARKERS, selectCounters, selectPrivileges, selectRows } from './statements.ts';
 
 export const SETTINGS = { lock_timeout: '30s', statement_timeout: 0, default_transaction_read_only: 'off' };
 
@@ -36,10 +36,17 @@ export async function readDatabase(
     await run(script, (line) => rows.push(JSON.parse(line) as Row));
     return rows;
   };
-  const data = [selectRows(own), selectCounters(major), MARKERS, selectPrivileges(users)].join('\n');
+  const isOld = major < FIRST_WITH_FOREIGN_KEYS;
+  const data = [
+    selectRows(own),
+    selectCounters(major),
+    MARKERS,
+    selectPrivileges(users),
+    isOld ? COLUMN_DEFINITIONS : '',
+  ].join('\n');
   await Promise.all([
     run(data, (line) => reading.take(line)),
-    major < FIRST_WITH_FOREIGN_KEYS ? readHashes(reading, select) : readCatalog(reading, select, users),
+    isOld ? readHashes(reading, select) : readCatalog(reading, select, users),
   ]);
   return reading;
 }
@@ -65,6 +72,6 @@ async function readHashes(reading: Reading, select: Select): Promise<void> {
   for (const [name, hash] of await select<[string, string]>(
     selectDefinitions(undefined, { withRoles: false }),
   ))
-    if (!/^(?:grants|owner) /.test(name))
-      reading.addDefinition(name, hash, /^(?:columns|function|foreign key) /.test(name) ? hash : '');
+    if (!/^(?:grants|owner|columns) /.test(name))
+      reading.addDefinition(name, hash, /^(?:function|foreign key) /.test(name) ? hash : '');
 }

@@ -45,6 +45,16 @@ export const selectCounters = (major: number): string => `
     'sequence ' || name, ${major < 10 ? `'increment_by'` : 'seqincrement'}, r.oid::regclass, ${major < 10 ? `'is_cycled'` : 'seqcycle::text'})
     FROM ${RELATIONS} ${major < 10 ? `WHERE relkind = 'S'` : 'JOIN pg_sequence ON seqrelid = r.oid'} \\gexec`;
 
+/** For servers before version 14. A restore may move an inherited column, and print a generated one in another way. */
+export const COLUMN_DEFINITIONS = `
+  SELECT json_build_array('definition', format('column %s of %s', attname, name), concat_ws(' ', declared, expression),
+      concat_ws(' ', declared, CASE WHEN generated = '' THEN expression END), '[]'::json)
+    FROM ${RELATIONS} JOIN pg_attribute a ON attrelid = r.oid AND attnum > 0 AND NOT attisdropped
+    LEFT JOIN pg_attrdef ON adrelid = r.oid AND adnum = attnum, pg_get_expr(adbin, adrelid) AS expression,
+    coalesce(to_jsonb(a) ->> 'attgenerated', '') AS generated,
+    concat_ws(' ', format_type(atttypid, atttypmod), CASE WHEN attnotnull THEN 'NOT NULL' END, to_jsonb(a) ->> 'attidentity', generated) AS declared
+    WHERE relkind IN ('r', 'p', 'f');`;
+
 export const MARKERS = `
   SELECT format($$SELECT json_build_array('marker', id) FROM %s$$, oid::regclass) FROM ${RELATIONS} WHERE relname = '${MARKER_TABLE}' \\gexec`;
 
