@@ -1391,6 +1391,8 @@ newest-referenced-files-missing:
       missingFiles: 120
       referencedFiles: 120
     text: all 120 files referenced by column attachment.uuid are missing
+no-accounts-to-compare:
+  - text: the server has no accounts other than those of its image, or the drill may not read them
 no-application-files:
   - params:
       skipped: []
