@@ -74,9 +74,16 @@ export interface Item {
 /** Batches of items, in the order of their keys. */
 export type Items = Iterable<readonly Item[]> | AsyncIterable<readonly Item[]>;
 
-export interface Rows {
+export interface Summary {
   readonly count: number;
-  /** Equal for the same rows in any order. Single rows are only read if it differs. */
+  /** Equal for the same rows in any order. */
   readonly digest: string;
-  items(): Items;
+}
+
+/** Only the rows of parts whose digests differ are read one by one. */
+export interface Rows extends Summary {
+  /** Splits the rows by their keys, in the same way for every table. */
+  summariseParts(): Promise<readonly Summary[]>;
+  /** @param isWanted by the index of a part */
+  items(isWanted: readonly boolean[]): Items;
 }

@@ -44,10 +44,10 @@ export class SpooledLines {
 
   /** Yields the lines in their order. It can be called again. */
   async *batches(): AsyncGenerator<string[]> {
-    this.flush();
     for (const { start, bytes } of this.#batches) {
       const { buffer } = await readAt(spool?.descriptor ?? -1, Buffer.allocUnsafe(bytes), 0, bytes, start);
       yield buffer.toString().split('\n');
     }
+    if (this.#pending.length > 0) yield [...this.#pending];
   }
 }

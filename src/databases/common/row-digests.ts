@@ -1,36 +1,44 @@
 // The rows of one table, as digests on disk.
-import type { Item, Rows } from '../../model/item.ts';
+import type { Item, Rows, Summary } from '../../model/item.ts';
 import { SpooledLines } from '../../support/spooled-lines.ts';
 
 /** The hexadecimal digits of a key, and of a value. */
 export const DIGITS = 16;
 /** So many digits of the values are added up: a double holds the sum exactly. */
 const SUMMED = 12;
-/** A larger table is sorted in parts, by the first two digits of its keys. */
-const SORTED_AT_ONCE = 50_000;
+/** The first two digits of a key are its part. */
 const PARTS = 256;
+const partOf = (line: string): number => Number.parseInt(line.slice(0, 2), 16);
 
-type Table = Pick<Item, 'name' | 'presence' | 'advice'>;
-
-export class RowDigests implements Rows {
+class Sum implements Summary {
   count = 0;
-  readonly #table: Table;
-  readonly #lines = new SpooledLines(10_000);
   #sum = 0;
-
-  constructor(table: Table) {
-    this.#table = table;
-  }
 
   get digest(): string {
     return `${this.count} ${this.#sum}`;
   }
 
-  /** @param line the digest of the primary key, that of the row, and optionally its version. Without a primary key, only that of the row */
   add(line: string): void {
     const at = line.length > DIGITS ? DIGITS : 0;
     this.#sum = (this.#sum + Number.parseInt(line.slice(at, at + SUMMED), 16)) % 16 ** SUMMED;
     this.count++;
+  }
+}
+
+type Table = Pick<Item, 'name' | 'presence' | 'advice'>;
+
+export class RowDigests extends Sum implements Rows {
+  readonly #table: Table;
+  readonly #lines = new SpooledLines(10_000);
+
+  constructor(table: Table) {
+    super();
+    this.#table = table;
+  }
+
+  /** @param line the digest of the primary key, that of the row, and optionally its version. Without a primary key, only that of the row */
+  override add(line: string): void {
+    super.add(line);
     this.#lines.add(line);
   }
 
@@ -38,19 +46,21 @@ export class RowDigests implements Rows {
     this.#lines.flush();
   }
 
-  async *items(): AsyncGenerator<Item[]> {
-    for (const part of this.count > SORTED_AT_ONCE ? await this.#split() : [this.#lines]) {
-      const lines: string[] = [];
-      for await (const batch of part.batches()) lines.push(...batch);
-      yield lines.sort().map((line) => this.#toItem(line));
-    }
+  async summariseParts(): Promise<Summary[]> {
+    const sums = Array.from({ length: PARTS }, () => new Sum());
+    for await (const batch of this.#lines.batches()) for (const line of batch) sums[partOf(line)]?.add(line);
+    return sums;
   }
 
-  async #split(): Promise<SpooledLines[]> {
-    const parts = Array.from({ length: PARTS }, () => new SpooledLines(200));
-    for await (const batch of this.#lines.batches())
-      for (const line of batch) parts[Number.parseInt(line.slice(0, 2), 16)]?.add(line);
-    return parts;
+  /** Sorts one part at a time. */
+  async *items(isWanted: readonly boolean[]): AsyncGenerator<Item[]> {
+    const parts = isWanted.map((wanted) => (wanted ? new SpooledLines(200) : undefined));
+    for await (const batch of this.#lines.batches()) for (const line of batch) parts[partOf(line)]?.add(line);
+    for (const part of parts) {
+      const lines: string[] = [];
+      for await (const batch of part?.batches() ?? []) lines.push(...batch);
+      yield lines.sort().map((line) => this.#toItem(line));
+    }
   }
 
   #toItem(line: string): Item {

@@ -128,14 +128,15 @@ async function compareRows(table: Judged, then: Item | undefined, policy: Policy
   if (!was) return;
   const row: Item = { ...item, kind: 'row' };
   if (outcome !== 'in both' || !later || !is) return take({ item: row, outcome, count: was.count, seen });
-  if (was.digest === is.digest && was.digest === later.digest) {
-    const equal = { aspect: item.presence, declared: declare(item.presence, item, item), weight: undefined };
-    return take({ item: row, outcome, count: was.count, seen: [equal] });
-  }
-  const versions = {
-    before: was.items(),
-    after: later === was ? undefined : later.items(),
-    restored: is.items(),
-  };
-  await compare(versions, policy, take);
+  const equal = { aspect: item.presence, declared: declare(item.presence, item, item), weight: undefined };
+  const takeEqual = (count: number): void => take({ item: row, outcome, count, seen: [equal] });
+  const others = later === was ? [is] : [later, is];
+  if (others.every(({ digest }) => digest === was.digest)) return takeEqual(was.count);
+  const [parts = [], ...otherParts] = await Promise.all(
+    [was, ...others].map((rows) => rows.summariseParts()),
+  );
+  const differs = parts.map(({ digest }, at) => otherParts.some((all) => all[at]?.digest !== digest));
+  takeEqual(parts.reduce((sum, { count }, at) => sum + (differs[at] ? 0 : count), 0));
+  const after = later === was ? undefined : later.items(differs);
+  await compare({ before: was.items(differs), after, restored: is.items(differs) }, policy, take);
 }
