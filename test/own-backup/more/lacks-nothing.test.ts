@@ -134,6 +134,7 @@ describe('files', needs('root'), () => {
     reports = await runDrills({
       own: await drill('own', own),
       root: await drill('root', asRoot),
+      inside: await drill('inside', (data) => chown(data, 1000, 1000)),
       read: await drill(
         'read',
         asRoot,
@@ -174,6 +175,12 @@ describe('files', needs('root'), () => {
   });
 
   test.for<[string, string, Report['verdict'], ExpectedFinding]>([
+    [
+      "of root in a directory of the service's user are named by their owner",
+      'inside',
+      'inconclusive',
+      { code: 'service-cannot-write-files', params: { owner: '0:0' } },
+    ],
     ['of root with a database among them are of no use', 'sqlite', 'not-recovered', unwritable(true)],
     [
       'with an empty directory are not proven',
