@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
 import { advised } from '../../../support/findings.ts';
+import { buildChanges } from '../../../../src/pipeline/report/view/drill/changes-view.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
 import type { ProductionFact } from '../../../../src/model/production.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
@@ -142,4 +143,17 @@ test('the page shows the advice of a finding below it, and not in the headline',
   const page = renderReport(report);
   expect(page).toContain('<p class="reason">A is lost (and 1 more problem).</p>');
   expect(page).toContain('<li>a is lost<small>Save a</small></li>');
+});
+
+test('does not say that no count has changed if files are assumed to have been deleted', () => {
+  const deleted = {
+    code: 'files-assumed-deleted',
+    params: { files: 11 },
+    is: 'remark',
+    text: '11 files',
+  } as const;
+  const changesWith = (more: Part) =>
+    buildChanges(reportOf([hasAll('uploads', true), matches('uploads', more)]));
+  expect(changesWith({})).toMatchObject({ rows: [] });
+  expect(changesWith({ reasons: [deleted] })).toBeNull();
 });

@@ -5,17 +5,17 @@ import { pluralize } from '../format.ts';
 /** All changes on the first screen. */
 const MOST = 10;
 
+const differsFromProduction = ({ kind, result, reasons = [] }: Report['checks'][number]): boolean =>
+  kind === 'matches-production' &&
+  (result === 'fail' || reasons.some(({ code }) => code === 'files-assumed-deleted'));
+
 /** Null if nothing was compared. Losses come first, then the largest change of each database and volume. */
 export function buildChanges({ checks }: Pick<Report, 'checks'>) {
   const comparisons = checks.flatMap(({ comparison }) => comparison ?? []);
   if (comparisons.length === 0) return null;
   const all = comparisons.flatMap(({ changes }) => changes.map((change, rank) => ({ ...change, rank })));
-  // "Nothing changed" would contradict the losses that the comparison with production lists.
-  if (
-    all.length === 0 &&
-    checks.some(({ kind, result }) => kind === 'matches-production' && result === 'fail')
-  )
-    return null;
+  // "Nothing changed" would contradict the losses and deletions that the comparison with production lists.
+  if (all.length === 0 && checks.some(differsFromProduction)) return null;
   const rows = all.toSorted((a, b) => Number(b.isLoss) - Number(a.isLoss) || a.rank - b.rank);
   const counted = comparisons.filter(({ production }) => production).map(({ of }) => of);
   const production =
