@@ -87,6 +87,8 @@ const NOT_OF_CHECKS = [
   /\/load\/|\/server\.ts$|dump-in-tar|run-statements/,
   // They count in production, for the manifest.
   /-live\.ts$|live-count/,
+  // Only the checks that users write call it.
+  /mariadb\/objects/,
   // Backup methods use them.
   /source-warnings|database-definition|dump-contents|snapshot|wal-position/,
 ];
