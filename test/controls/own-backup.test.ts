@@ -274,14 +274,15 @@ export default drill('a worker is lost', {
 `;
 
 async function inTypeScript(): Promise<string> {
+  const account = 'CREATE ROLE web LOGIN;';
   await shop.write(
     'srv/typescript/whole/shop.sql',
-    withSql(`${CUSTOMERS}\nGRANT SELECT ON public.orders TO PUBLIC;`),
+    withSql(`${CUSTOMERS}\n${account}\nGRANT SELECT ON public.orders TO web;`),
   );
-  await shop.write('srv/typescript/less/shop.sql', dumpOfShop());
+  await shop.write('srv/typescript/less/shop.sql', withSql(account));
   await shop.write('srv/typescript/whole/uploads/a.txt', 'a tulip');
   await shop.write('srv/typescript/less/uploads/a.txt', 'a daisy');
-  const services = { db, web: { ...idle, volumes: ['uploads:/uploads'] } };
+  const services = { db, web: { ...idle, environment: { DB_USER: 'web' }, volumes: ['uploads:/uploads'] } };
   await shop.write('deploy/typescript.yml', stringify({ ...COMPOSE, services }));
   await shop.write('drills/typescript.drill.ts', IN_TYPESCRIPT);
   return join(shop.path, 'drills/typescript.drill.ts');
@@ -298,8 +299,20 @@ type Control = readonly [
 
 /** `unproven` is what a check says that may only doubt, as those of services do on a first night. */
 const CONTROLS: readonly Control[] = [
-  ['baseline-rows', 'job', 'the backup job excludes the rows of a table', 'fail', /orders/],
-  ['baseline-files', 'job', 'the backup job does not know a new, empty volume', 'fail', /uploads/],
+  [
+    'baseline-rows',
+    'job',
+    'the backup job excludes the rows of a table',
+    'fail',
+    { code: 'rows-lost', params: { table: 'orders' } },
+  ],
+  [
+    'baseline-files',
+    'job',
+    'the backup job does not know a new, empty volume',
+    'fail',
+    { code: 'mount-not-restored', subject: 'uploads' },
+  ],
   [
     'files-whole',
     'damaged',
@@ -538,15 +551,33 @@ const CONTROLS: readonly Control[] = [
     'fail',
     { code: 'swarm-object-missing', subject: 'shop-password', params: { kind: 'secret' } },
   ],
-  ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers is missing/],
-  ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],
-  ['grants-match', 'typescript', 'the dump lacks a grant', 'fail', /orders/],
+  [
+    'rows-match',
+    'typescript',
+    'the dump lacks a table with rows',
+    'fail',
+    { code: 'table-missing', params: { table: 'customers' } },
+  ],
+  [
+    'schema-matches',
+    'typescript',
+    'the dump lacks a table',
+    'fail',
+    { code: 'definition-missing', params: { name: 'table customers' } },
+  ],
+  [
+    'grants-match',
+    'typescript',
+    'the dump lacks a grant',
+    'fail',
+    { code: 'privileges-lost', params: { account: 'web', names: ['SELECT on table orders'] } },
+  ],
   [
     'files-match',
     'typescript',
     'a file has other contents',
     'fail',
-    /1 file or directory at the top level has different contents/,
+    { code: 'hidden-entries-differ', params: { how: 'content', entries: 1 } },
   ],
 ];
 

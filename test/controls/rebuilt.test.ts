@@ -227,7 +227,7 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
           code: 'password-rejected',
           params: { account: expect.stringContaining('shop') },
         },
-        './uploads: files match': { code: 'files-missing', params: { names: ['tulip.jpg'] } },
+        './uploads: files match': { code: 'mount-not-restored', params: { names: ['tulip.jpg'] } },
         'web:/etc/apt: files match': { code: 'files-added', params: { names: ['new'] } },
         './site: files match': { code: 'files-changed', params: { names: ['css/main.css'] } },
         './motd.txt: files match': { code: 'files-changed', params: { names: ['the mounted file'] } },
