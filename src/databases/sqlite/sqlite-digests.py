@@ -1,4 +1,5 @@
-"""Rows and definitions of an SQLite file, as `digestModule` in database.ts describes. It opens a copy, so the application never sees a lock."""
+"""Rows and definitions of an SQLite file, as `digestModule` in database.ts describes.
+It opens a copy, so the application never sees a lock."""
 
 import os
 import re
