@@ -41,7 +41,7 @@ const { stdout } = await swarmDrill('run', 'single-manager', '--reports', join(s
 await takePicture('first-drill', await pageOf('built-in', 'single-manager'), 'header');
 const summary = stdout
   .slice(stdout.indexOf('recovered: single-manager'))
-  .replace(join(shop.home, 'built-in'), 'reports');
+  .replace(/^report: .*\/built-in\//m, 'report: reports/');
 const readme = join(ROOT, 'README.md');
 await writeFile(
   readme,
