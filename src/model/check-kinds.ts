@@ -43,6 +43,7 @@ export const DATABASE_RULES = {
     'mariadb/compare/',
     'mariadb/data-source.ts',
     'mariadb/password-hash.ts',
+    'mariadb/sql.ts',
     'sqlite/sqlite-digests.py',
     'valkey/read-keys.ts',
   ),
@@ -56,8 +57,8 @@ export const DATABASE_RULES = {
   ),
   /** A user's own query. */
   queries: ofDatabases('postgres/query.ts', 'mariadb/query-value.ts'),
-  /** Who can sign in. */
-  logins: ofDatabases('postgres/roles.ts', 'postgres/passwords.ts', 'mariadb/password-hash.ts'),
+  /** Who can sign in. MariaDB's query is in a file of `counts`. */
+  logins: ofDatabases('postgres/roles.ts'),
 };
 
 const ofBaseline = (...paths: string[]): string[] => paths.map((path) => `pipeline/verify/baseline/${path}`);

@@ -68,6 +68,7 @@ export class Reading {
   /** The same definitions and grants, in the form of `readDatabaseObjects` and `readMariadbObjects`. */
   objects: DatabaseObjects | undefined;
   readonly #items: Item[] = [];
+  #sorted: readonly Item[] | undefined;
   readonly #advise: Advise;
   readonly #excluded: readonly string[];
   #rows: RowDigests | undefined;
@@ -79,7 +80,7 @@ export class Reading {
 
   /** In the order of their keys. */
   get items(): readonly Item[] {
-    return this.#items.sort((a, b) => Number(a.key > b.key) - Number(a.key < b.key));
+    return (this.#sorted ??= this.#items.toSorted((a, b) => Number(a.key > b.key) - Number(a.key < b.key)));
   }
 
   /** Skips the drill's own tables, and whatever belongs to them. */
@@ -88,6 +89,7 @@ export class Reading {
     if ([name, ...partOf].some((one) => one.includes(OWN_SCHEMA))) return;
     const key = `${ORDER.indexOf(kind)} ${partOf.length} ${name}`;
     this.#items.push({ ...item, key, advice: this.#advise(item) });
+    this.#sorted = undefined;
   }
 
   /** @param printed as the server has it @param normalised without what may differ after a good restore */

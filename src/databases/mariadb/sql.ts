@@ -3,6 +3,12 @@
 /** Returns the name in backticks. */
 export const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
+/** A pattern for a name in backticks. It captures what `unquoteName` takes. */
+export const QUOTED_NAME = '`((?:[^`]|``)*)`';
+
+/** @param inner what stands between the backticks */
+export const unquoteName = (inner: string): string => inner.replaceAll('``', '`');
+
 /** Returns the text as a literal, for a session whose sql_mode has backslash escapes. */
 export const quoteText = (text: string): string =>
   `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;

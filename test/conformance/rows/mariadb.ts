@@ -184,6 +184,10 @@ const LOST_ACCOUNTS = [
 ];
 
 const OTHERS = [
+  warning('a dump without the collation of its database', dump('ALTER DATABASE shop COLLATE utf8mb4_bin;'), {
+    code: 'defaults-changed',
+    names: 'collation',
+  }),
   warning(
     'a lost account that no service names',
     dump('CREATE USER reporter; GRANT SELECT ON shop.* TO reporter;'),

@@ -3,6 +3,7 @@ import { type RoundTrip, sql } from '../support/host.ts';
 import {
   afterRestore,
   declared,
+  doubt,
   duringJob,
   fault,
   good,
@@ -295,6 +296,29 @@ const LOST_ACCOUNTS = [
   ),
 ];
 
+const SAME_PASSWORD = sql("ALTER ROLE webapp PASSWORD 'made-up'");
+
+const NEW_SALTS: readonly Row[] = [
+  doubt(
+    'a new hash of a password that no service has',
+    {
+      ...afterRestore(withRoles(dump(GRANTED)), SAME_PASSWORD),
+      environment: { DB_HOST: 'db', DB_USER: 'webapp' },
+    },
+    { code: 'password-untested', names: 'webapp' },
+  ),
+  {
+    kind: 'good backup',
+    name: 'a new hash of the same password, which only the strict policy notices',
+    trip: afterRestore(withRoles(dump(GRANTED)), SAME_PASSWORD),
+    expected: {
+      job: { result: 'pass', isClean: true },
+      typescript: { result: 'pass', isClean: true },
+      strict: { result: 'fail', finding: { code: 'password-hash-changed', names: 'webapp' } },
+    },
+  },
+];
+
 const WARNED = [
   warning(
     '--no-acl, where the application owns its tables',
@@ -362,6 +386,7 @@ const TOLERATED = [
 ];
 
 const DECLARED = [
+  declared('a new empty table', afterRestore(dump(''), sql('CREATE TABLE sessions ();')), ['schema']),
   declared('sequences', without('SEQUENCE SET', ''), ['sequences']),
   declared('roles and grants', { ...dump(GRANTED, '--no-acl'), environment: IN_URL }, ['roles and grants']),
   fault(
@@ -379,6 +404,7 @@ export const POSTGRES_ROWS: readonly Row[] = [
   ...LOST_ROWS,
   ...LOST_DEFINITIONS,
   ...LOST_ACCOUNTS,
+  ...NEW_SALTS,
   ...WARNED,
   ...TOLERATED,
   ...DECLARED,

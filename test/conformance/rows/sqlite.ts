@@ -1,6 +1,15 @@
 // Backups of an SQLite database in a volume, beside one other file. Both belong to the user 1000.
 import { type RoundTrip, sql } from '../support/host.ts';
-import { afterRestore, declared, duringJob, fault, good, type Row, toleratedByJob } from '../support/row.ts';
+import {
+  afterRestore,
+  declared,
+  doubt,
+  duringJob,
+  fault,
+  good,
+  type Row,
+  toleratedByJob,
+} from '../support/row.ts';
 
 const addBookmarks = (rows: number): string =>
   `INSERT INTO bookmarks (url) SELECT value || ' of ${rows}' FROM generate_series(1, ${rows});`;
@@ -22,6 +31,9 @@ const EVERYTHING = `${COUNTER} ${VIEW} ${INDEX} ${TRIGGER}
   INSERT INTO "odd ""name" VALUES ('é', x'ff00'), ('third', 1.0 / 3), ('none', NULL), ('lines', 'a' || char(13, 10) || 'b');
   CREATE VIRTUAL TABLE search USING fts5 (body); INSERT INTO search VALUES ('word');
   DELETE FROM tags WHERE rowid = 1; ANALYZE;`;
+
+/** The shell has this collation, and the drill's reader does not. */
+const NEEDS_EXTENSION = 'CREATE TABLE versions (name TEXT COLLATE uint PRIMARY KEY) WITHOUT ROWID;';
 
 const INSTALL = 'install -o 1000 -g 1000 -m 644 copy.db data/app.db';
 
@@ -59,11 +71,7 @@ const whole = (more: string): RoundTrip => ({
 
 const GOOD = [
   good('an archive with the -wal file', whole(MORE_IN_WAL), { strict: 'pass' }),
-  // The shell has this collation, and the drill's reader does not.
-  good(
-    'an archive of a database that needs an extension',
-    whole('CREATE TABLE versions (name TEXT COLLATE uint PRIMARY KEY) WITHOUT ROWID;'),
-  ),
+  good('an archive of a database that needs an extension', whole(NEEDS_EXTENSION)),
   good('.backup', copied(EVERYTHING + MORE_IN_WAL, BACKUP)),
   good('VACUUM INTO', copied(`${EVERYTHING} PRAGMA user_version = 7; ${MORE_IN_WAL}`, VACUUM), {
     strict: 'fail',
@@ -207,5 +215,14 @@ export const SQLITE_ROWS: readonly Row[] = [
   ...LOST_DEFINITIONS,
   ...LOST_FILE,
   ...TOLERATED,
+  fault(
+    'a lost table, if only rows are declared as lost',
+    { ...copied('', dump('bookmarks')), loses: ['rows'] },
+    { code: 'definition-missing', names: 'tags' },
+  ),
+  doubt('VACUUM INTO, of a database that needs an extension', copied(NEEDS_EXTENSION, VACUUM), {
+    code: 'baseline-unreadable',
+    names: 'could not be read',
+  }),
   declared('AUTOINCREMENT counters', copied(COUNTER, dump('--nosys')), ['sequences']),
 ];

@@ -7,6 +7,7 @@ export const WARNINGS = [
   'empty-directories-missing',
   'grants-changed',
   'comments-changed',
+  'defaults-changed',
 ] as const;
 
 export interface ExpectedFinding {
@@ -19,15 +20,15 @@ export interface ExpectedFinding {
 }
 
 export interface Expected {
-  readonly result: 'pass' | 'fail';
-  /** The first fault of a failure, or a warning on a pass. */
+  readonly result: 'pass' | 'fail' | 'unproven';
+  /** The first fault of a failure, the first doubt of an unproven check, or a warning on a pass. */
   readonly finding?: ExpectedFinding;
   /** Set for a pass without any warning, whose summary has the same number for the fixtures and the restored data. */
   readonly isClean?: true;
 }
 
 export interface Row {
-  readonly kind: 'good backup' | 'fault' | 'warning' | 'tolerated by a job drill' | 'declared loss';
+  readonly kind: 'good backup' | 'fault' | 'warning' | 'doubt' | 'tolerated by a job drill' | 'declared loss';
   readonly name: string;
   readonly trip: RoundTrip;
   /** A row may leave open what the strict policy says. */
@@ -51,6 +52,12 @@ export function fault(name: string, trip: RoundTrip, finding: ExpectedFinding): 
 export function warning(name: string, trip: RoundTrip, finding: ExpectedFinding): Row {
   const warned: Expected = { result: 'pass', finding };
   return { kind: 'warning', name, trip, expected: { job: warned, typescript: warned, strict: FAIL } };
+}
+
+/** The comparison can't tell whether the backup is good. */
+export function doubt(name: string, trip: RoundTrip, finding: ExpectedFinding): Row {
+  const open: Expected = { result: 'unproven', finding };
+  return { kind: 'doubt', name, trip, expected: { job: open, typescript: open } };
 }
 
 /** The application runs during a backup job, so only a TypeScript drill knows that the data should be exactly the same. */

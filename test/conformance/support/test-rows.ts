@@ -51,9 +51,9 @@ function expectOutcome(
   if (!finding) return;
 
   const { code, names, advice = [], params = {} } = finding;
-  const is = result === 'fail' ? 'fault' : 'remark';
+  const is = ({ fail: 'fault', unproven: 'doubt', pass: 'remark' } as const)[result];
   const reasons = reasonsOf({ checks }).filter((one) => one.is === is);
-  const found = is === 'fault' ? reasons[0] : (reasons.find((one) => one.code === code) ?? reasons[0]);
+  const found = is !== 'remark' ? reasons[0] : (reasons.find((one) => one.code === code) ?? reasons[0]);
   expect.soft(found, said).toMatchObject({ code, params });
   if (!found) return;
   expect.soft(found.text, said).toMatch(names);

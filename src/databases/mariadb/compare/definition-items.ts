@@ -1,12 +1,12 @@
 // Turns the statements of SHOW CREATE into definitions. The columns, indexes and constraints of a table are items of their own.
 import type { Reading } from '../../common/reading.ts';
 import { unescapePrinted } from '../../common/row-source.ts';
+import { QUOTED_NAME, unquoteName } from '../sql.ts';
 import { NEVER_COMPARED, type ShownObject } from './show-create.ts';
 
-const NAME = '`((?:[^`]|``)*)`';
-const DEFINER = new RegExp(` DEFINER=${NAME}(?:@${NAME})?`);
+const DEFINER = new RegExp(` DEFINER=${QUOTED_NAME}(?:@${QUOTED_NAME})?`);
 /** A line of CREATE TABLE. */
-const PART = new RegExp(`^  (?:(PRIMARY KEY)|(CONSTRAINT )?((?:\\w+ )?KEY )?${NAME})`);
+const PART = new RegExp(`^  (?:(PRIMARY KEY)|(CONSTRAINT )?((?:\\w+ )?KEY )?${QUOTED_NAME})`);
 /** A comment, or else a token: a text, a quoted name, a word or a sign. */
 const TOKEN =
   /(?:#|--(?=\s))[^\n]*|\/\*(?!M?!)[^]*?\*\/|('(?:[^'\\]|\\[^])*'|"(?:[^"\\]|\\[^])*"|`[^`]*`|\w+|\S)/g;
@@ -56,7 +56,7 @@ function addTable(reading: Reading, table: string, statement: string, printed: s
     const [isPart, primary, constraint, index, name = ''] = PART.exec(line) ?? [];
     const text = line.trim().replace(/,$/, '');
     const noun = constraint ? 'constraint' : index ? 'index' : 'column';
-    const called = `${primary ? 'the primary key' : `${noun} ${name.replaceAll('``', '`')}`} of ${table}`;
+    const called = `${primary ? 'the primary key' : `${noun} ${unquoteName(name)}`} of ${table}`;
     const placed = noun === 'column' && !primary && isPart ? `${text} (column ${++position})` : text;
     if (isPart) reading.addDefinition(called, placed, placed, [whole]);
     else rest.push(text);

@@ -2,6 +2,7 @@
 import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import type { Reading } from '../../common/reading.ts';
 import { unescapePrinted } from '../../common/row-source.ts';
+import { QUOTED_NAME, unquoteName } from '../sql.ts';
 import { PASSWORD, type ShownAccount, type ShownObject } from './show-create.ts';
 
 interface Grant {
@@ -14,12 +15,9 @@ interface Grant {
   readonly object: string | undefined;
 }
 
-const NAME = '`((?:[^`]|``)*)`';
-const ON = new RegExp(`^GRANT (.+?) ON (?:([A-Z ]+) )?(?:\\*|${NAME})\\.(?:\\*|${NAME}) TO `);
+const ON = new RegExp(`^GRANT (.+?) ON (?:([A-Z ]+) )?(?:\\*|${QUOTED_NAME})\\.(?:\\*|${QUOTED_NAME}) TO `);
 const ROLES = /^GRANT (`.+`) TO /;
 const DEFAULT_ROLES = /DEFAULT ROLE (`\S+`)/;
-
-const unquote = (name: string | undefined): string | undefined => name?.replaceAll('``', '`');
 
 /** The privileges that matter for each kind of object. The database has all others. */
 const OF_TABLES = /^(?:ALL PRIVILEGES|SELECT|INSERT|UPDATE|DELETE|ALTER|DROP|INDEX)(?: \(|$)/;
@@ -94,7 +92,9 @@ export function addPrivileges(
 
 /** Returns the users of a list such as `` `a`@`%`,`b` ``. */
 const listNames = (list = ''): string[] =>
-  [...list.matchAll(new RegExp(`${NAME}(?:@${NAME})?`, 'g'))].flatMap(([, name]) => unquote(name) ?? []);
+  [...list.matchAll(new RegExp(`${QUOTED_NAME}(?:@${QUOTED_NAME})?`, 'g'))].map(([, name = '']) =>
+    unquoteName(name),
+  );
 
 function parseGrant(line: string): Grant[] {
   const [, list, kind, database, object] = ON.exec(unescapePrinted(line)) ?? [];
@@ -109,8 +109,8 @@ function parseGrant(line: string): Grant[] {
     {
       privileges: privileges.filter((one) => one !== 'USAGE'),
       kind,
-      database: unquote(database),
-      object: unquote(object),
+      database: database && unquoteName(database),
+      object: object && unquoteName(object),
     },
   ];
 }

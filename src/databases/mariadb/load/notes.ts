@@ -1,4 +1,5 @@
 // What the program that wrote a dump says of it in lines of its own. They are read while the dump passes; nothing else of it is.
+import { unquoteName } from '../sql.ts';
 
 /** Of a dump of mariadb-dump, mysqldump or phpMyAdmin: both are there, or neither is. */
 const BEGINS = /^-- (?:MySQL|MariaDB) dump |^\/\*!40101 SET @OLD_CHARACTER_SET_CLIENT=/m;
@@ -60,7 +61,7 @@ export class DumpNotes {
       const [, characterSet] = NAMES.exec(line) ?? [];
       if (characterSet !== undefined) this.characterSets.add(characterSet);
       const [, used = ''] = USE.exec(line) ?? [];
-      this.databases.add(Buffer.from(used, 'latin1').toString().replaceAll('``', '`'));
+      this.databases.add(unquoteName(Buffer.from(used, 'latin1').toString()));
       if (!this.#isMarked) continue;
       if (BEGINS.test(line)) this.#begun++;
       if (ENDS.test(line)) this.#ended++;

@@ -92,7 +92,12 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'dump-loaded',
     stage: 'arrival',
     make: checksOfRestore,
-    rule: ['pipeline/verify/checks/checks.ts', ...DATABASE_RULES.counts],
+    rule: [
+      'pipeline/verify/checks/checks.ts',
+      'pipeline/restore/sign-in.ts',
+      ...DATABASE_RULES.counts,
+      ...DATABASE_RULES.logins,
+    ],
   },
   {
     kind: 'dump-without-warning',

@@ -181,6 +181,10 @@ export function declare(aspect: ItemAspect, was: Item, is: Item): Aspect {
   return typeof declared === 'string' ? declared : declared(was, is);
 }
 
+/** The declared name for an item that is on one side only. The root of a mount is content here, like any directory. */
+export const declarePresence = (item: Item): Aspect =>
+  item.kind === 'directory' ? 'content' : declare(item.presence, item, item);
+
 export function weigh(
   aspect: ItemAspect,
   declared: Aspect,

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { Item, ItemAspect, Items } from '../../../../model/item.ts';
-import { declare, type Policy, RULES, weigh, type Weight } from './aspects.ts';
+import { declare, declarePresence, type Policy, RULES, weigh, type Weight } from './aspects.ts';
 import { join } from './join.ts';
 
 export interface Versions {
@@ -95,11 +95,17 @@ function holds(aspect: ItemAspect, { aspects: was }: Item, { aspects: is }: Item
     : true;
 }
 
+function aspectsOf({ aspects: was }: Item, { aspects: is }: Item): ItemAspect[] {
+  const all = Object.keys(was);
+  for (const aspect in is) if (!(aspect in was)) all.push(aspect);
+  return all as ItemAspect[];
+}
+
 function compareAspects(was: Item, is: Item, policy: Policy): Seen[] {
   const isSameType = was.aspects.type === is.aspects.type;
-  const aspects = isSameType ? Object.keys({ ...was.aspects, ...is.aspects }) : ['type'];
+  const aspects = isSameType ? aspectsOf(was, is) : (['type'] as const);
   const seen: Seen[] = [];
-  for (const aspect of aspects as ItemAspect[]) {
+  for (const aspect of aspects) {
     const isEqual =
       (aspect === 'type' && isSameType) || policy.skips?.includes(aspect)
         ? undefined
@@ -113,7 +119,7 @@ function compareAspects(was: Item, is: Item, policy: Policy): Seen[] {
 
 function onOneSide(item: Item, outcome: 'missing' | 'extra', policy: Policy): Judged {
   const { presence: aspect } = item;
-  const declared = aspect === 'directories' ? 'content' : declare(aspect, item, item);
+  const declared = declarePresence(item);
   const isTolerated =
     policy.skips?.includes(aspect) ||
     (outcome === 'extra' && (policy.toleratesExtra || RULES[aspect].mayAppear));

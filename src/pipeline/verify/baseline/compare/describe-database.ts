@@ -40,28 +40,23 @@ const namesOf = ({ examples, count }: Group): Names => ({
   total: count,
 });
 
+const isLostTable = ({ kind, outcome, seen, within }: Group): boolean =>
+  kind === 'table' && within !== '' && outcome === 'missing' && seen?.weight === 'fail';
+
 export function missingTables({ groups }: Tally): Names {
-  const tables = groups.filter(
-    ({ kind, outcome, seen, within }) =>
-      kind === 'table' && within !== '' && outcome === 'missing' && seen?.weight === 'fail',
-  );
+  const tables = groups.filter(isLostTable);
   return { names: tables.slice(0, 5).map(({ within }) => within), total: tables.length };
 }
 
 /** @param database its name in a sentence */
 export function describeDatabase(tally: Tally, database: string): Described {
   const { groups } = tally;
-  const lostTables = new Set(
-    groups.flatMap(({ kind, outcome, within }) =>
-      kind === 'table' && outcome === 'missing' && within !== '' ? within : [],
-    ),
-  );
-  const isImplied = ({ kind, outcome, within, examples }: Group): boolean =>
-    (kind === 'table' && (outcome === 'extra' || examples[0]?.item.name === '')) ||
-    (outcome === 'missing' &&
-      (kind === 'row'
-        ? lostTables.has(within)
-        : within.startsWith('table ') && lostTables.has(within.slice('table '.length))));
+  const lostTables = new Set(groups.flatMap((group) => (isLostTable(group) ? group.within : [])));
+  const isImplied = ({ kind, outcome, within }: Group): boolean =>
+    outcome === 'missing' &&
+    (kind === 'row'
+      ? lostTables.has(within)
+      : within.startsWith('table ') && lostTables.has(within.slice('table '.length)));
   const describe = (weight: Weight): Finding[] =>
     groups
       .filter((group) => group.seen?.weight === weight && !isImplied(group))

@@ -1,6 +1,6 @@
 // Makes the observation of a check from what the comparison has found: faults, doubts, warnings, and what it has not compared.
 import type { AspectSeen, Exclusion, Observation } from '../../../../model/check.ts';
-import type { DataFact } from '../../../../model/data.ts';
+import { comparedWithFixtures, type DataFact } from '../../../../model/data.ts';
 import { type Finding, mapStrings, type Message } from '../../../../model/finding.ts';
 import { observed, unproven } from '../../../../model/observation.ts';
 import { withoutSecrets } from '../../../../support/redaction/names.ts';
@@ -42,20 +42,20 @@ export function observeTally(
   ].map((all) => all?.map((one) => ({ ...hide(one), code: one.code })));
   const excluded = hide([...others, ...(nameOf ? listUncompared(tally, nameOf) : [])]);
   const findings = warnings.map((one) => ({ ...one, is: 'remark' as const }));
-  if (faults.length === 0 && doubts.length > 0)
+  const mismatched = Math.max(tally.mismatched, faults.length);
+  if (mismatched === 0 && doubts.length > 0)
     return unproven(doubts, { excluded, findings, ...(facts.data && { data: facts.data }) });
-  const mismatched = faults.length > 0 ? Math.max(tally.mismatched, faults.length) : 0;
-  const detail = faults.length > 0 ? hide(failure ?? faults[0]) : summary;
+  const detail = mismatched > 0 ? hide(failure ?? faults[0]) : summary;
   return observed({ ...facts, compared, mismatched, differences: faults, detail, excluded, findings });
 }
 
 export function countData(name: string, unit: string, { equal, ...others }: Amounts): DataFact {
   const { changed, missing, added } = others;
   return {
-    name,
-    unit,
-    restored: equal + changed + added,
-    expected: { count: equal + changed + missing, from: 'fixtures' },
+    ...comparedWithFixtures(name, unit, {
+      restored: equal + changed + added,
+      expected: equal + changed + missing,
+    }),
     missing,
     ...Object.fromEntries(Object.entries(others).filter(([, count]) => count > 0)),
   };

@@ -42,6 +42,8 @@ export class Tally {
   readonly take = (judged: Judged): void => {
     const { item, outcome, count, seen } = judged;
     if (count === 0) return;
+    // A new table fails by its rows and its definition, and the table of a key-value server by its keys.
+    if (item.kind === 'table' && outcome !== 'in both' && (outcome === 'extra' || item.name === '')) return;
     const failing = seen.filter(({ weight }) => weight === 'fail');
     if (failing.length > 0) this.mismatched += count;
     this.#countAspects(judged);

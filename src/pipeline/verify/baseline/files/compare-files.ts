@@ -1,4 +1,5 @@
 // Compares two lists of entries in the same order, without the drill's own writes.
+import { posix } from 'node:path';
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { AspectSeen } from '../../../../model/check.ts';
 import type { ItemAspect } from '../../../../model/item.ts';
@@ -72,7 +73,7 @@ export async function compareEntries(
     if (outcome === 'extra' && namesOwnWrite(item.name)) {
       ownWrites++;
       const parent = open.at(-1);
-      if (parent?.item.name === parentOf(item.name))
+      if (parent?.item.name === posix.dirname(item.name))
         open[open.length - 1] = {
           ...parent,
           seen: parent.seen.filter(({ aspect }) => !TIMES.includes(aspect)),
@@ -86,4 +87,3 @@ export async function compareEntries(
 
 const isIn = (path: string | undefined, directory: string): boolean =>
   path !== undefined && (directory === '.' ? path !== '.' : path.startsWith(`${directory}/`));
-const parentOf = (path: string): string => (path.includes('/') ? path.slice(0, path.lastIndexOf('/')) : '.');

@@ -2,6 +2,7 @@
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import type { ItemAspect } from '../../../../model/item.ts';
+import type { Weight } from '../compare/aspects.ts';
 import type { Described } from '../compare/observe.ts';
 import type { Group, Tally } from '../compare/tally.ts';
 import type { Names } from '../compare/wording.ts';
@@ -31,7 +32,7 @@ const ATTRIBUTES: Partial<Record<ItemAspect, Aspect>> = {
   ACLs: 'ACLs',
 };
 
-export const namesOf = (...groups: readonly Group[]): Names => ({
+const namesOf = (...groups: readonly Group[]): Names => ({
   names: groups.flatMap(({ examples }) => examples.map(({ item }) => showPath(item.name))).slice(0, 5),
   total: groups.reduce((sum, { count }) => sum + count, 0),
 });
@@ -41,22 +42,29 @@ export const missingFiles = ({ groups }: Tally): Group[] =>
     ({ kind, outcome, seen }) => kind === 'file' && outcome === 'missing' && seen?.weight === 'fail',
   );
 
+export const notRestored = (tally: Tally, mount: string, advice: string): Finding =>
+  found('mount-not-restored', { mount, advice, ...namesOf(...missingFiles(tally)) });
+
+const weighing = ({ groups }: Tally, weight: Weight): Group[] =>
+  groups.filter(({ seen }) => seen?.weight === weight);
+
 export function describeFiles(tally: Tally, subject: DescribedMount): Described {
-  const { mount } = subject;
-  const weighing = (weight: string): Group[] => tally.groups.filter(({ seen }) => seen?.weight === weight);
-  const faults = weighing('fail')
+  const faults = weighing(tally, 'fail')
     .toSorted((a, b) => b.count - a.count)
     .map((group) => describeFault(group, tally, subject))
     .toSorted((a, b) => ORDER.indexOf(a.code) - ORDER.indexOf(b.code));
-  const warnings = weighing('warn').flatMap((group) => {
-    const { seen, outcome } = group;
-    if (seen?.aspect !== 'directories')
-      return found('metadata-changed', { mount, aspect: seen?.declared as Aspect, ...namesOf(group) });
-    const isEmpty = outcome === 'missing' && missingFiles(tally).length === 0;
-    return isEmpty ? found('empty-directories-missing', { mount, ...namesOf(group) }) : [];
-  });
+  const warnings = describeWarnings(tally, subject.mount, namesOf);
   return { faults, warnings, nameOf: ({ item }) => showPath(item.name) };
 }
+
+export const describeWarnings = (tally: Tally, mount: string, name: (group: Group) => Names): Finding[] =>
+  weighing(tally, 'warn').flatMap((group) => {
+    const { seen, outcome } = group;
+    if (seen?.aspect !== 'directories')
+      return found('metadata-changed', { mount, aspect: seen?.declared as Aspect, ...name(group) });
+    const isEmpty = outcome === 'missing' && missingFiles(tally).length === 0;
+    return isEmpty ? found('empty-directories-missing', { mount, ...name(group) }) : [];
+  });
 
 function describeFault(
   group: Group,

@@ -2,7 +2,7 @@
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import type { Item, ItemAspect } from '../../../../model/item.ts';
-import { declare } from '../compare/aspects.ts';
+import { declarePresence } from '../compare/aspects.ts';
 import type { Judged } from '../compare/compare.ts';
 import { nameOf, SINGLE_FILE } from './entry.ts';
 import { countByFolder, type Severity } from './without-names.ts';
@@ -51,8 +51,7 @@ export class EntryList {
 
   take(judged: Judged): void {
     const { item, outcome, seen } = judged;
-    const presence = item.kind === 'directory' ? 'content' : declare(item.presence, item, item);
-    if (outcome !== 'extra' && !this.#loses.includes(presence)) this.compared++;
+    if (outcome !== 'extra' && !this.#loses.includes(declarePresence(item))) this.compared++;
     if (outcome === 'missing') this.missing++;
     const failing = seen.filter(({ weight }) => weight === 'fail');
     if (failing.length === 0) return;

@@ -3,11 +3,18 @@ import { FILE_ASPECTS, type Aspect } from '../../../../model/aspect.ts';
 import { type Check, type Observation, summariseDifferences } from '../../../../model/check.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { countData, type Described, observeTally } from '../compare/observe.ts';
+import type { Tally } from '../compare/tally.ts';
 import { declareLost } from '../compare/wording.ts';
 import { compareEntries, TIMES } from './compare-files.ts';
-import { describeFiles, type DescribedMount, missingFiles, namesOf } from './describe-files.ts';
+import {
+  type DescribedMount,
+  describeFiles,
+  describeWarnings,
+  missingFiles,
+  notRestored,
+} from './describe-files.ts';
+import type { EntryList } from './entry-list.ts';
 import { readManifest, type FileManifest, type VolumeLocation } from './manifest.ts';
-import { found } from './wording.ts';
 
 interface FilesOptions {
   /** Prefixes of paths that are not compared: the same ones as for the baseline. The check's result says how much that is. */
@@ -51,31 +58,21 @@ export const whatFilesLeaveOpen = ({ isStrict, loses = [], skips = [] }: Policy)
     ),
   ].join('; ');
 
+/** `ifEmpty` is the advice for a mount that has nothing in it. */
+type Subject = DescribedMount & { readonly ifEmpty: string };
+
 /** @param name of the volume, for the table of restored data @param subject only the default policy needs it */
 export async function observeFiles(
   name: string,
   baseline: FileManifest,
   now: FileManifest,
   policy: Policy,
-  subject?: DescribedMount & { readonly ifEmpty: string },
+  subject?: Subject,
 ): Promise<Observation> {
   const { tally, list, ownWrites } = await compareEntries(baseline, now, policy);
   const { aspects, mismatched } = tally;
   const isListed = policy.isStrict || list.areNamesHidden || !subject;
-  const described: Described = isListed
-    ? { faults: list.describe(), warnings: [] }
-    : now.entries === 1 && missingFiles(tally).length > 0
-      ? {
-          faults: [
-            found('mount-not-restored', {
-              mount: subject.mount,
-              advice: subject.ifEmpty,
-              ...namesOf(...missingFiles(tally)),
-            }),
-          ],
-          warnings: [],
-        }
-      : describeFiles(tally, subject);
+  const described = isListed ? listEntries(list, tally, subject) : describeMount(now, tally, subject);
   const lost = aspects
     .filter((seen) => policy.loses?.includes(seen.aspect) && seen.mismatched > 0)
     .map((seen) => `${seen.aspect} (${seen.mismatched} of ${seen.compared})`);
@@ -100,3 +97,16 @@ export async function observeFiles(
     ...(isListed && { failure: lostMetadata ? { text, advice: [declareLost(lostMetadata)] } : text }),
   });
 }
+
+/** The strict policy has no warnings, so those that there are belong to files whose names are hidden. */
+const listEntries = (list: EntryList, tally: Tally, subject: Subject | undefined): Described => ({
+  faults: list.describe(),
+  warnings: subject
+    ? describeWarnings(tally, subject.mount, ({ count }) => ({ names: [], total: count }))
+    : [],
+});
+
+const describeMount = (now: FileManifest, tally: Tally, subject: Subject): Described =>
+  now.entries === 1 && missingFiles(tally).length > 0
+    ? { faults: [notRestored(tally, subject.mount, subject.ifEmpty)], warnings: [] }
+    : describeFiles(tally, subject);

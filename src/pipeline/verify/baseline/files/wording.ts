@@ -26,6 +26,8 @@ const OPTIONS: Partial<Record<Aspect, string>> = {
 
 const CHECK_PATHS = 'Check the paths and exclude patterns of the backup';
 
+const countEntries = (entries: number): string => count(entries, 'file or directory', 'files or directories');
+
 const withEntries = (within: number): string =>
   within > 0 ? `, with ${count(within, 'entry', 'entries')} in it` : '';
 
@@ -75,11 +77,11 @@ export const found = defineFindings({
     advice: `Check that the restore empties the mount first. ${ifUnneeded}`,
   }),
   'metadata-changed': ({ mount, aspect, ...files }: OfAspect) => ({
-    text: `${mount} differs in "${aspect}" for ${listNames(files)}`,
+    text: `${mount} differs in "${aspect}" for ${files.names.length > 0 ? listNames(files) : countEntries(files.total)}`,
     advice: declareLost(aspect),
   }),
   'empty-directories-missing': ({ mount, ...files }: Files) =>
-    `${mount} lacks ${count(files.total, 'empty directory', 'empty directories')}: ${listNames(files)}`,
+    `${mount} lacks ${count(files.total, 'empty directory', 'empty directories')}${files.names.length > 0 ? `: ${listNames(files)}` : ''}`,
 
   'entry-missing': ({ entry, within }: OnOneSide) => `${entry} is missing${withEntries(within)}`,
   'entry-added': ({ entry, within }: OnOneSide) =>
@@ -95,7 +97,7 @@ export const found = defineFindings({
     folder: string | undefined;
     entries: number;
   }) =>
-    `${count(entries, 'file or directory', 'files or directories')} ${folder === undefined ? 'at the top level' : `in folder ${folder}`} ${HOW[how][entries === 1 ? 0 : 1]} (file names are hidden, because a stored backup may contain personal data)`,
+    `${countEntries(entries)} ${folder === undefined ? 'at the top level' : `in folder ${folder}`} ${HOW[how][entries === 1 ? 0 : 1]} (file names are hidden, because a stored backup may contain personal data)`,
   'hidden-root-differs': ({ how }: { how: How }) =>
     `the top-level directory ${HOW[how][0]}${how === 'metadata' ? ', such as its owner, permissions or modification time' : ''}`,
 });

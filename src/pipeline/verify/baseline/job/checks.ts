@@ -4,17 +4,15 @@ import { isCountable, runsSql } from '../../../../databases/recognise.ts';
 import type { Aspect } from '../../../../model/aspect.ts';
 import { COMPARISON_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
-import type { Finding } from '../../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../../model/observation.ts';
 import { DrillError, reasonOf } from '../../../../support/errors.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { describeDatabase, missingTables } from '../compare/describe-database.ts';
 import { found } from '../compare/wording.ts';
-import { describeFiles, missingFiles, namesOf } from '../files/describe-files.ts';
+import { describeFiles, notRestored } from '../files/describe-files.ts';
 import { nameOfDatabase } from '../files/entry.ts';
 import { itemsOf } from '../files/entry-items.ts';
 import type { FileManifest } from '../files/manifest.ts';
-import { found as foundOfFiles } from '../files/wording.ts';
 import { labelOf } from '../stack/data-mounts.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
@@ -192,12 +190,7 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
             mount: label + where,
             ifUnneeded: (path) => declareEmpty(`${name}/${path}`),
           }),
-        describeLoss: (tally): Finding =>
-          foundOfFiles('mount-not-restored', {
-            mount: `${label} on ${node}`,
-            advice: adviceFor(mount, node, baseline),
-            ...namesOf(...missingFiles(tally)),
-          }),
+        describeLoss: (tally) => notRestored(tally, `${label} on ${node}`, adviceFor(mount, node, baseline)),
       }),
   };
   const databases = [...(before?.databases?.keys() ?? [])].map((path) => {

@@ -29,7 +29,8 @@ export interface ComparedDatabase {
 export const policyIn = (policy: Policy, situation: Situation | undefined): Policy =>
   situation?.mustDiffer ? { ...policy, isStrict: true } : policy;
 
-const rowsCheck = (database: ComparedDatabase, kinds?: readonly ItemKind[]): Check => ({
+/** @param kinds default: all, as for a database file, whose rows and definitions are one check */
+export const rowsCheck = (database: ComparedDatabase, kinds?: readonly ItemKind[]): Check => ({
   kind: 'rows-match',
   subject: database.name,
   name: `${database.name}: rows match`,
@@ -39,9 +40,6 @@ const rowsCheck = (database: ComparedDatabase, kinds?: readonly ItemKind[]): Che
   doesNotProve: 'that rows written after the backup are there: they are counted as lost writes',
   observe: (situation) => observeRows(database, policyIn(database.policy, situation), kinds),
 });
-
-/** One check compares its rows and definitions. */
-export const databaseFileCheck = (database: ComparedDatabase): Check => rowsCheck(database);
 
 /** @param notCompared what the reader leaves out of the schema */
 export function serverChecks(database: ComparedDatabase, notCompared: string): Check[] {

@@ -9,6 +9,7 @@ import { FILE_ASPECTS, type Aspect } from '../../../../../../src/model/aspect.ts
 import { firstResponseId, namesOwnWrite } from '../../../../../../src/model/own-writes.ts';
 import { compareFiles } from '../../../../../../src/pipeline/verify/baseline/files/compare-files.ts';
 import { nameOf, sortKey, type Entry } from '../../../../../../src/pipeline/verify/baseline/files/entry.ts';
+import { observeFiles } from '../../../../../../src/pipeline/verify/baseline/files/files.ts';
 import {
   type FileManifest,
   keepManifests,
@@ -506,4 +507,23 @@ test('of files of production, only numbers and folders at the top are named', as
     '1 file or directory at the top level has different contents (file names are hidden, because a stored backup may contain personal data)',
     '1 file or directory in folder 2026 differs only in metadata (file names are hidden, because a stored backup may contain personal data)',
   ]);
+});
+
+test('with hidden names, the default policy still warns, and gives numbers', async () => {
+  const before = await keepOne(text(root, file('anna'), directory('hunter')));
+  const now = await keepOne(text(root, file('anna', { mode: '0664' })));
+  const subject = { mount: 'volume uploads', ifUnneeded: () => '', ifEmpty: '' };
+  const seen = await observeFiles(
+    'uploads',
+    Object.assign(before, { areNamesHidden: true as const }),
+    now,
+    {},
+    subject,
+  );
+  expect(seen).toMatchObject({ mismatched: 0 });
+  expect(seen.reasons?.map((one) => one.text)).toEqual([
+    'volume uploads differs in "mode" for 1 file or directory',
+    'volume uploads lacks 1 empty directory',
+  ]);
+  expect(JSON.stringify(seen)).not.toMatch(/anna|hunter/);
 });
