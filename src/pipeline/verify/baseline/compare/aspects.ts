@@ -83,6 +83,8 @@ const lostType = (was: Item, is: Item): Aspect =>
   [was, is].map((one) => declare(one.presence, one, one)).find((aspect) => aspect !== 'content') ?? 'content';
 
 function causeOfLostAccess(was: Item, is: Item): Aspect {
+  // This is called for every file, so equal values are not parsed.
+  if (was.aspects.access === is.aspects.access) return 'mode';
   const [original, [uid, gid]] = [toAccess(was.aspects.access), toAccess(is.aspects.access)];
   return keepsAccess(original, [uid, gid, original[2]]) ? 'mode' : 'owner';
 }
