@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { ProofRow } from '../model/disaster.ts';
 import { count, duration, type Fact } from '../model/fact.ts';
+import type { DisasterFact } from '../model/failure.ts';
 import { Reason } from '../model/finding.ts';
 import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
 import type { JobOutputFact } from '../model/job-output.ts';
@@ -168,6 +169,7 @@ export type JournalEvent = { readonly t: number } & (
       readonly stored?: true;
       /** Set if the drill runs the user's own backup job on fixtures. */
       readonly job?: true;
+      readonly disaster?: DisasterFact;
       /** Which backup was asked for instead of the newest: a day, a moment, or a name in the store. */
       readonly earlier?: string;
       /** The entries of which it restores only a part. */

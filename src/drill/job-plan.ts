@@ -1,6 +1,7 @@
 // The plan of a drill that tests a user's own backup job on fixtures. Each stage hands the runner what the next phase needs.
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
+import type { DisasterFact } from '../model/failure.ts';
 import type { Scope } from '../support/scope.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { CoverageRow } from './coverage.ts';
@@ -9,6 +10,7 @@ import type { Conditions } from './conditions.ts';
 /** S is the seeded stack, B its backup with the baseline, R the restored stack. */
 export interface JobPlan<S = unknown, B = unknown, R = unknown> extends Conditions {
   readonly kind: 'backup-job';
+  readonly disaster?: DisasterFact | undefined;
   /** Deploys the stacks and loads the fixtures. */
   deploy(swarm: Swarm, scope: Scope): Promise<S>;
   /** Writes a marker into every volume and database. */

@@ -101,7 +101,10 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     rerunCommand: options.rerunCommand,
     tags: plan.tags ?? DEFAULT_TAGS,
     ...(plan.kind === 'stored-backup' && { stored: true as const }),
-    ...(plan.kind === 'backup-job' && { job: true as const }),
+    ...(plan.kind === 'backup-job' && {
+      job: true as const,
+      ...(plan.disaster && { disaster: plan.disaster }),
+    }),
     ...(plan.isRestorable && { restoreCommand: restoreCommandOf(drill.name, options.at) }),
     ...(plan.inParts && { inParts: plan.inParts }),
     ...(plan.isProject && { isProject: true }),

@@ -99,6 +99,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         differences,
         pausedSeconds: measurePauses(events),
         ...(plan.isProject && { isProject: true }),
+        ...(plan.disaster && { disaster: plan.disaster }),
         ...(outputs.length > 0 && { outputs }),
       },
     }),

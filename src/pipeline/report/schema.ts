@@ -16,6 +16,7 @@ import { VERDICTS } from '../../drill/verdict/verdict.ts';
 import { ArtifactFact, BackupSource } from '../../model/artifact.ts';
 import { CheckResult } from '../../model/check.ts';
 import { count, duration, utc } from '../../model/fact.ts';
+import { DisasterFact } from '../../model/failure.ts';
 import { JobOutputFact } from '../../model/job-output.ts';
 import { PartFact } from '../../model/part.ts';
 import { RestoreForecast } from '../../model/restore-forecast.ts';
@@ -173,6 +174,7 @@ export const Report = z.object({
         .describe('what differs from production, because the lab can’t have it'),
       pausedSeconds: duration.describe('spent on inspecting the restore, and subtracted from the RTA'),
       isProject: z.literal(true).optional().describe('set for a project of docker compose'),
+      disaster: DisasterFact.optional().describe('set if the drill has the field `disaster`'),
       outputs: z.array(JobOutputFact).optional().describe('of the steps that exited with code 0'),
     })
     .optional()

@@ -1,0 +1,17 @@
+// What a drill of a backup job records about its failure, if its file has `disaster`.
+import { z } from 'zod';
+import type { Fact } from './fact.ts';
+
+const SkippedFailure = z.object({
+  name: z.string().describe('as in `disaster`, with its node or restore target if it has one'),
+  reason: z.string().describe('why it does not apply to this application'),
+  line: z.string().optional().describe('the line of the drill file that would make it apply'),
+});
+export type SkippedFailure = Fact<typeof SkippedFailure>;
+
+export const DisasterFact = z.object({
+  name: z.string().describe('as in `disaster`, such as `power-cut`'),
+  notTested: z.string().optional().describe('what the lab cannot simulate of this failure, as a sentence'),
+  skipped: z.array(SkippedFailure).optional().describe('the failures that `disaster: all` leaves out'),
+});
+export type DisasterFact = Fact<typeof DisasterFact>;
