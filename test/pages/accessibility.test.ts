@@ -76,6 +76,30 @@ describe(`pages in a browser`, { ...needs('Chromium'), concurrent: true }, () =>
     expect(width).toBe(400);
   });
 
+  test.each([760, 1200])('shows every column of the results, %s pixels wide', async (width) => {
+    const page = await browser.newPage();
+    await page.setViewport({ width, height: 900 });
+    await page.setContent(pages.get('a run of every failure') ?? '');
+    const cut = await page.evaluate(
+      `((one) => one.scrollWidth - one.clientWidth)(document.querySelector('.failures .scroll'))`,
+    );
+    await page.close();
+    expect(cut).toBe(0);
+  });
+
+  test('filters the results by verdict and by text', async () => {
+    const page = await browser.newPage();
+    await page.setContent(pages.get('a run of every failure') ?? '');
+    const shown = () =>
+      page.evaluate(
+        `[...document.querySelectorAll('.results tr:not([hidden]) a')].map((one) => one.textContent)`,
+      );
+    await page.select('.filter select', 'recovered');
+    await page.type('.filter input', 'outage');
+    expect(await shown()).toEqual(['shop-job.node-cut-off.worker-1']);
+    await page.close();
+  });
+
   test.each([400, 1200])('cuts nothing off after the id of a container, %s pixels wide', async (width) => {
     const reason = `No such container: ${'6f1c0a9d'.repeat(8)}`;
     const report = { ...buildReport(notRecoveredSample()), reason };

@@ -1,6 +1,7 @@
 // How much there is to read: a green report as it opens, and the auditor's page on paper.
 import type { Browser } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { JournalEvent } from '../../src/drill/events.ts';
 import { renderRunPage } from '../../src/records/evidence/export/run-page.ts';
 import { readRunView } from '../../src/records/evidence/export/view.ts';
 import { buildReport } from '../../src/pipeline/report/build.ts';
@@ -9,6 +10,7 @@ import { startBrowser } from '../support/browser.ts';
 import { FACTS } from '../support/evidence/pages.ts';
 import { named, SampleReports } from '../support/evidence/signed-run.ts';
 import { needs } from '../support/needs.ts';
+import { failureSamples } from '../support/report/disasters.ts';
 import { notRecoveredSample, recoveredSample } from '../support/report/samples.ts';
 import { countedSample } from '../support/report/stored.ts';
 
@@ -37,19 +39,33 @@ describe('the length of pages', needs('Chromium'), () => {
     },
   );
 
+  async function countPrintedPages(drills: readonly JournalEvent[][]): Promise<number | undefined> {
+    await using reports = await SampleReports.create();
+    // The second run has trends.
+    await reports.addRun({ facts: FACTS, drills });
+    const { directory } = await reports.addRun({
+      facts: FACTS,
+      drills,
+      startedAt: '2027-01-01T02:15:07.120Z',
+    });
+    const page = await browser.newPage();
+    await page.setContent(renderRunPage(await readRunView(directory)));
+    const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
+    return pdf.match(/\/Type \/Page\b/g)?.length;
+  }
+
+  test("the auditor's page of a run of every failure has at most two pages", async () => {
+    expect([1, 2]).toContain(await countPrintedPages(failureSamples()));
+  });
+
   test.each([1, 3, 30])(
     "the auditor's page of a run with %i drills has at most two pages",
     async (length) => {
-      await using reports = await SampleReports.create();
       const samples = [() => countedSample(9), notRecoveredSample];
       const drills = Array.from({ length }, (_, index) =>
         named((samples[index] ?? recoveredSample)(), `drill-${index}`),
       );
-      const { directory } = await reports.addRun({ facts: FACTS, drills });
-      const page = await browser.newPage();
-      await page.setContent(renderRunPage(await readRunView(directory)));
-      const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
-      expect([1, 2]).toContain(pdf.match(/\/Type \/Page\b/g)?.length);
+      expect([1, 2]).toContain(await countPrintedPages(drills));
     },
   );
 });

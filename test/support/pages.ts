@@ -7,6 +7,7 @@ import { buildReport } from '../../src/pipeline/report/build.ts';
 import { renderFailure, renderIndex, renderReport } from '../../src/pipeline/report/html.ts';
 import { buildRun } from '../../src/pipeline/report/run.ts';
 import { catalogue } from './report/catalogue.ts';
+import { EARLIER, failureSamples, powerCutSample } from './report/disasters.ts';
 import { jobSample, LOST_ROWS } from './report/job.ts';
 import { rehearsedSamples } from './report/rehearsed.ts';
 import {
@@ -62,13 +63,16 @@ export async function samplePages(): Promise<ReadonlyMap<string, string>> {
   const run = buildRun(catalogue().map((events) => buildReport(events)));
   const [failure] = run.failures;
   if (!failure) throw new Error('expected a kind of failure');
+  const failures = failureSamples().map((events) => buildReport(events));
   return new Map([
     ['a run', renderIndex(run, '2026-11-23T02-15-07Z')],
     [
       'a run whose backup has unclaimed data',
-      renderIndex(run, '2026-11-23T02-15-07Z', undefined, ACCOUNTING),
+      renderIndex(run, '2026-11-23T02-15-07Z', { accounting: ACCOUNTING }),
     ],
-    ['a kind of failure', renderFailure(failure, '2026-11-23T02-15-07Z')],
+    ['a kind of failure', renderFailure(failure, run, '2026-11-23T02-15-07Z')],
+    ['a run of every failure', renderIndex(buildRun(failures), 'run', { earlier: EARLIER })],
+    ['a drill of a power cut', renderReport(buildReport(powerCutSample()))],
     ['a drill that recovered', renderReport(buildReport(recoveredSample()))],
     ['a drill that did not recover', renderReport(buildReport(notRecoveredSample()))],
     ['a drill whose backup job printed an error', renderReport(buildReport(jobSample(LOST_ROWS)))],

@@ -24,7 +24,9 @@ export function buildFailures(drills: readonly Report[]): FailureClass[] {
 
 export const WORST_FIRST: readonly Verdict[] = ['not-recovered', 'inconclusive', 'recovered'];
 
-function compareRows(a: FailureRow, b: FailureRow): number {
+type Ranked = Pick<FailureRow, 'drill' | 'verdict' | 'rtaSeconds'>;
+
+export function compareRows(a: Ranked, b: Ranked): number {
   const byVerdict = WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict);
   // A recovery that was never measured did not end: it is the slowest.
   const [slowA, slowB] = [a.rtaSeconds ?? Number.MAX_VALUE, b.rtaSeconds ?? Number.MAX_VALUE];

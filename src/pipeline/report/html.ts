@@ -1,10 +1,11 @@
 // Renders the pages: report.html of a drill, index.html of a run, and one for each kind of failure. A page contains everything it
-// needs. Only pages with the table of failures have a script, which filters it, and that of all runs, whose ages it computes; their policy
+// needs. Only pages with the table of results have a script, which filters it, and that of all runs, whose ages it computes; their policy
 // allows no other.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import mustache from 'mustache';
+import type { EarlierResults } from './earlier-results.ts';
 import { splitCode } from './view/code-spans.ts';
 import { buildDrillView } from './view/drill/drill-view.ts';
 import type { Accounting } from '../../model/accounting.ts';
@@ -84,20 +85,37 @@ export const renderReport = (report: Report, approval?: Approval | null, run?: s
     hasHistory: approval !== null,
   });
 
-/** @param name of the run @param approval as for `renderReport` */
+/** What the pages of a run show beside its reports. */
+export interface RunContext {
+  /** As for `renderReport`. */
+  readonly approval?: Approval | null | undefined;
+  readonly accounting?: Accounting | undefined;
+  /** Default none. */
+  readonly earlier?: EarlierResults;
+}
+
+/** @param name of the run */
 export const renderIndex = (
   run: Run,
   name: string,
-  approval?: Approval | null,
-  accounting?: Accounting,
+  { approval, accounting, earlier = new Map() }: RunContext = {},
 ): string =>
   render('index', {
-    ...buildRunView(run, name),
+    ...buildRunView(run, name, earlier),
     accounting: accounting && buildAccountingView(accounting),
     approval: approval !== null && buildApproval(approval),
     hasHistory: approval !== null,
   });
 
-/** @param name of the run @param approval as for `renderReport` */
-export const renderFailure = (failure: FailureClass, name: string, approval?: Approval | null): string =>
-  render('failure-class', { ...buildFailureView(failure, name), hasHistory: approval !== null });
+/** @param name of the run */
+export const renderFailure = (
+  failure: FailureClass,
+  run: Run,
+  name: string,
+  { approval, earlier = new Map() }: RunContext = {},
+): string =>
+  render('failure-class', {
+    ...buildFailureView(failure, run, earlier),
+    run: name,
+    hasHistory: approval !== null,
+  });

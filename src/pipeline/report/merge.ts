@@ -9,6 +9,7 @@ import { groupBy } from '../../support/backports/backports.ts';
 import { type Accounting, ACCOUNTING_FILE } from '../../model/accounting.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { readAccounting } from './accounting.ts';
+import { readEarlierResults, writeEarlierResults } from './earlier-results.ts';
 import type { Report, Run } from './schema.ts';
 import { JOURNAL_FILE, readDrillReport, requireDrills, toJson, writeRunReport } from './write.ts';
 
@@ -39,6 +40,7 @@ export async function mergeRuns(
   );
   const accounting: Accounting = { schema: 'swarm-drill/accounting@1', backups: [...backups.values()] };
   if (backups.size > 0) await writeAtomically(path.join(target, ACCOUNTING_FILE), toJson(accounting));
+  await writeEarlierResults(target, new Map(directories.flatMap((one) => [...readEarlierResults(one)])));
   await recordMissing(target, [...planned, ...shards.flatMap(({ selection }) => selection)], {
     reason:
       shards.length > 0

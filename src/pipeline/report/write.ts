@@ -9,8 +9,9 @@ import { reasonOf, usage } from '../../support/errors.ts';
 import { replaceLink, writeAtomically } from '../../support/write-file.ts';
 import { globSync } from '../../support/backports/backports.ts';
 import { readAccounting } from './accounting.ts';
+import { readEarlierResults } from './earlier-results.ts';
 import { FAILURE_PAGES } from './failures.ts';
-import { renderFailure, renderIndex, renderReport } from './html.ts';
+import { renderFailure, renderIndex, renderReport, type RunContext } from './html.ts';
 import { parseJournal, selectEvents } from './journal-reader.ts';
 import { renderJunit } from './junit.ts';
 import { cleanJournal } from './published/journal.ts';
@@ -79,27 +80,27 @@ export async function writeRunReport(runDir: string, approval?: Approval | null)
   const run = buildRun(await Promise.all(drills.map((drill) => writeDrillReport(drill, approval))));
   const target = await realpath(runDir);
   await writeAtomically(path.join(runDir, 'run.json'), toJson(run));
-  await writeAtomically(
-    path.join(runDir, 'index.html'),
-    renderIndex(run, path.basename(target), approval, readAccounting(runDir)),
-  );
-  await writeFailurePages(run, runDir, path.basename(target), approval);
+  const context = readRunContext(runDir, approval);
+  await writeAtomically(path.join(runDir, 'index.html'), renderIndex(run, path.basename(target), context));
+  await writeFailurePages(run, runDir, path.basename(target), context);
   await writeAtomically(path.join(runDir, 'junit.xml'), renderJunit(run));
   await updateLatestLink(target, run);
   return run;
 }
 
+/** Reads the files of a run that its pages show beside the reports. */
+export const readRunContext = (runDir: string, approval?: Approval | null): RunContext => ({
+  approval,
+  accounting: readAccounting(runDir),
+  earlier: readEarlierResults(runDir),
+});
+
 /** Writes one page for each kind of failure, and removes those of an earlier report of this run. */
-async function writeFailurePages(
-  { failures }: Run,
-  runDir: string,
-  name: string,
-  approval?: Approval | null,
-): Promise<void> {
+async function writeFailurePages(run: Run, runDir: string, name: string, context: RunContext): Promise<void> {
   await rm(path.join(runDir, FAILURE_PAGES), { recursive: true, force: true });
   await mkdir(path.join(runDir, FAILURE_PAGES));
-  for (const failure of failures)
-    await writeAtomically(path.join(runDir, failure.page), renderFailure(failure, name, approval));
+  for (const failure of run.failures)
+    await writeAtomically(path.join(runDir, failure.page), renderFailure(failure, run, name, context));
 }
 
 /** Reports are only right for the journal version that this program writes: other versions name phases and fields differently. */

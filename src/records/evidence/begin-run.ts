@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { writeEarlierResults } from '../../pipeline/report/earlier-results.ts';
 import { digestOfContents } from '../../pipeline/verify/trends/remembered.ts';
 import { readAccepted } from '../../pipeline/verify/trends/accepted.ts';
 import { recordObjectives } from '../../drill/events.ts';
@@ -18,7 +19,9 @@ import { canonicalJson } from './format/json.ts';
 import type { SigningKey } from './format/keys.ts';
 import type { PlanRecord, Trigger } from './format/plan.ts';
 import { tryAppend } from './ledger/append.ts';
-import { parseLedger, readLedger } from '../history/ledger.ts';
+import { collectEarlierResults } from '../history/earlier-results.ts';
+import { readHistory } from '../history/history.ts';
+import { parseLedger, readLedger, readLedgerText } from '../history/ledger.ts';
 import type { LoadedFacts } from './load-facts.ts';
 import type { TimeStampAuthority } from './authority.ts';
 import { tryStamp } from './time-stamp.ts';
@@ -46,7 +49,7 @@ interface BeginRequest extends EvidenceTools {
 }
 
 /**
- * Writes plan.json, plan.tsr if there is an authority, and the entry of the start. What fails becomes a warning.
+ * Writes plan.json, the earlier results of the drills, plan.tsr if there is an authority, and the entry of the start. What fails becomes a warning.
  * @throws only if plan.json itself can't be written: nothing else can be written to the run's directory then either
  */
 export async function beginRun(request: BeginRequest) {
@@ -60,6 +63,9 @@ export async function beginRun(request: BeginRequest) {
   const text = canonicalJson(plan);
   const directory = join(reports, plan.directory);
   await writeAtomically(join(directory, PLAN_FILE), text);
+  await recordEarlierResults(reports, plan).catch((error: unknown) =>
+    warnings.push(`the page of this run will show no trends: ${reasonOf(error)}`),
+  );
   const stamped = await tryStamp(authority, Buffer.from(text), 'the plan');
   if (stamped.token) await writeAtomically(join(directory, PLAN_TOKEN_FILE), stamped.token);
   warnings.push(...stamped.warnings);
@@ -95,6 +101,16 @@ export async function beginRun(request: BeginRequest) {
     /** What went wrong, and what to do: the run goes on. */
     warnings: [...warnings, ...missing],
   };
+}
+
+async function recordEarlierResults(
+  reports: string,
+  { directory, drills, options }: PlanRecord,
+): Promise<void> {
+  // A ledger that can't be read has its own warning.
+  const history = await readHistory(reports, await readLedgerText(reports).catch(() => ''));
+  const names = drills.map(({ name }) => name);
+  await writeEarlierResults(join(reports, directory), collectEarlierResults(history, names, options.size));
 }
 
 async function buildPlan(

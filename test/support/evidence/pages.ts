@@ -4,6 +4,7 @@ import { readPeriod } from '../../../src/records/evidence/export/period.ts';
 import { renderPeriodPage } from '../../../src/records/evidence/export/period-page.ts';
 import { renderRunPage } from '../../../src/records/evidence/export/run-page.ts';
 import { readRunView } from '../../../src/records/evidence/export/view.ts';
+import { failureSamples } from '../report/disasters.ts';
 import { notRecoveredSample, recoveredSample } from '../report/samples.ts';
 import { named, SampleReports } from './signed-run.ts';
 import { addAttestation } from './verified.ts';
@@ -25,7 +26,11 @@ export async function sampleEvidencePages(): Promise<[string, string][]> {
   });
   await addAttestation(reports, directory, { role: 'reviewer', key: createKeyPair(), name: 'Rita' });
   await reports.addRun({ facts: FACTS, startedAt: '2026-11-24T02:15:07.120Z' });
+  await using ofJob = await SampleReports.create();
+  await ofJob.addRun({ drills: failureSamples() });
+  const second = await ofJob.addRun({ drills: failureSamples(), startedAt: '2026-11-24T02:15:07.120Z' });
   return [
+    ['the evidence of a run of every failure', renderRunPage(await readRunView(second.directory))],
     ['the evidence of a run', renderRunPage(await readRunView(directory))],
     [
       'the evidence of a period',

@@ -6,11 +6,12 @@ import type { CheckResult } from '../../../model/check.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
 import { isUnresolved } from '../check-status.ts';
+import { restoredNothing } from '../job-failure.ts';
 import type { Report } from '../schema.ts';
 import { listSources } from './drill/backup-view.ts';
 import { reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
-import { BACKUP_JOB, listDoubtRemedies, listRemedies, type Remedy, REPAIR } from './remedies.ts';
+import { adviseOnRepair, BACKUP_JOB, listDoubtRemedies, listRemedies, type Remedy } from './remedies.ts';
 
 export function adviseOn(report: Report): string {
   const { verdict, failure, checks, stored, complete } = report;
@@ -21,7 +22,7 @@ export function adviseOn(report: Report): string {
     return (
       failure.hint ??
       (isRed
-        ? REPAIR
+        ? adviseOnRepair(report)
         : `This result says nothing about the backup. ${failure.phase === 'seed' ? 'The drill stopped while it set up the application and its fixtures. ' : ''}If the error is in the code of the drill, correct that code. Otherwise, check the machine with \`swarm-drill doctor\`. Then run the drill again.`)
     );
   const lacksManifest = checks.some(
@@ -41,6 +42,8 @@ export function adviseOn(report: Report): string {
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
   if (missed === 'RTO')
     return 'The measured recovery time (RTA) is longer than the RTO. Speed up the longest step in the report, or agree on a longer RTO.';
+  if (restoredNothing(report))
+    return 'The failure lost more acknowledged writes than the RPO allows, and the recovery restored nothing from the backup. Make the service save its data to disk more often, or set a longer `rpo`.';
   return stored
     ? BACKUP_JOB
     : 'The measured age of the restored data (RPA) exceeds the RPO. If a TypeScript drill makes the backup itself, shorten the time between the backup and the disaster in its code. Otherwise, back up more often. You can also set a longer `rpo`.';

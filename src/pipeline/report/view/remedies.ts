@@ -7,6 +7,7 @@ import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { MOST_MISSING_FILES } from '../../../support/redaction/in-full.ts';
 import { isUnresolved } from '../check-status.ts';
+import { isPartialLoss, restoredNothing } from '../job-failure.ts';
 import type { Report } from '../schema.ts';
 import { listDoubts, reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 
@@ -43,8 +44,21 @@ const LOST_BACKUPS =
 const KEEP_OLDER = 'Do not delete the older backups: you need them if production has lost the data, too.';
 const FIND_LAST_GOOD = 'To find the newest complete backup, run this drill with `--last-good`.';
 
-export const REPAIR =
-  'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
+/** The advice for a finding that has none of its own. */
+export function adviseOnRepair(report: Report): string {
+  const ofPartialLoss = restoredNothing(report)
+    ? 'the compose files or the recovery procedure'
+    : 'the compose files, the backup job or the recovery procedure';
+  const what = isPartialLoss(report.job?.disaster)
+    ? ofPartialLoss
+    : 'the backup job or the restore procedure';
+  return `A real recovery would have the same problem. Fix ${what}, and run the drill again.`;
+}
+
+const KEEP_DATA =
+  'check that its service writes it to a named volume or a bind mount, and that a placement constraint keeps the service on the node with that data.';
+const AFTER_FAILURE =
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of the service that failed. Check that its restart policy and its placement constraints let it start again after this failure.';
 
 const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
 const AFTER_BACKUP = 'The other failures above may be the cause. Fix them first, and run the drill again.';
@@ -118,14 +132,27 @@ function adviseOnCheck(check: CheckResult, report: Report): string {
   if (kind === 'expectation') return adviseOnExpectation(report);
   if (reportsLostBackups(check)) return LOST_BACKUPS;
   if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;
-  const advice = (kind && OF_FAILED[kind]) ?? REPAIR;
+  const advice = adviseOnPartialLoss(check, report) ?? (kind && OF_FAILED[kind]) ?? adviseOnRepair(report);
   return report.job?.outputs ? pointToJobOutput(advice) : advice;
 }
 
+/** Returns undefined if the advice for a total loss holds. */
+function adviseOnPartialLoss(check: CheckResult, report: Report): string | undefined {
+  if (!isPartialLoss(report.job?.disaster)) return undefined;
+  if (isOfKind(check, 'services-run')) return AFTER_FAILURE;
+  if (!isOfKind(check, 'baseline-rows', 'baseline-files')) return undefined;
+  return restoredNothing(report)
+    ? `The recovery restored nothing from the backup. If the failure destroys this data, the recovery must restore it. If the data should have survived, ${KEEP_DATA}`
+    : `If the failure destroys this data, make the backup job save it, and check that the recovery restores it. If the data should have survived, ${KEEP_DATA}`;
+}
+
 function adviseOnExpectation({ checks, runbooks, job }: Report): string {
+  const isPartial = isPartialLoss(job?.disaster);
   if (checks.some((check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check)))
-    return READ_LOG;
+    return isPartial ? AFTER_FAILURE : READ_LOG;
   if (runbooks) return ASK_RUNBOOK;
+  if (isPartial)
+    return 'No comparison has found missing data. Either the application does not work after this failure, or the fixtures do not meet this expectation. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service.';
   return job
     ? 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.'
     : ASK_PRODUCTION;

@@ -5,8 +5,8 @@ import { utcNow } from '../../../support/clock.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 import { type Approval, AttestationPredicate } from '../../../model/approval.ts';
-import { readAccounting } from '../../../pipeline/report/accounting.ts';
 import { renderIndex, renderReport } from '../../../pipeline/report/html.ts';
+import { readRunContext } from '../../../pipeline/report/write.ts';
 import { readLedger } from '../../history/ledger.ts';
 import { ATTESTATION } from '../format/attestation.ts';
 import { IN_TOTO, renderBundle, signPayload } from '../format/bundle.ts';
@@ -119,7 +119,7 @@ function renderPages(
   };
   const name = basename(path);
   const pages = [
-    ['index.html', renderIndex(run, name, approval, readAccounting(path))] as const,
+    ['index.html', renderIndex(run, name, readRunContext(path, approval))] as const,
     ...run.drills.map(
       (report) => [`${report.name}/report.html`, renderReport(report, approval, name)] as const,
     ),

@@ -96,7 +96,10 @@ function attestationOf({ run, outcome, isSatisfied, controls, notChecked }: RunV
         rationale:
           `${proven} of ${checks.length} checks compared something` +
           notChecked.map((line) => `; not checked: ${line}`).join('') +
-          (unproven > 0 ? '; the others are unproven on the machine that ran the drills' : ''),
+          (unproven > 0 ? '; the others are unproven on the machine that ran the drills' : '') +
+          run.drills
+            .map(({ name, job }) => (job?.disaster?.notTested ? `; ${name}: ${job.disaster.notTested}` : ''))
+            .join(''),
       },
     })),
   };

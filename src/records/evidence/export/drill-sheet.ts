@@ -1,6 +1,8 @@
 // What the auditor's pages say about one drill, from its result in the signed statement.
 import { isOfKind } from '../../../model/released-words.ts';
 import { describeBasis } from '../../../drill/verdict/basis.ts';
+import type { EarlierResult } from '../../../pipeline/report/earlier-results.ts';
+import { isPartialLoss } from '../../../pipeline/report/job-failure.ts';
 import { describeSource } from '../../../pipeline/report/view/drill/backup-view.ts';
 import {
   capitalize,
@@ -10,46 +12,74 @@ import {
   formatTime,
   pluralize,
 } from '../../../pipeline/report/view/format.ts';
+import { buildResultRows, type ShownResult } from '../../../pipeline/report/view/results-view.ts';
+import { listSkipped } from '../../../pipeline/report/view/skipped-view.ts';
 import { VERDICT_SIGNS } from '../../../pipeline/report/view/verdict-view.ts';
 import type { EvidencePredicate, Procedure } from '../format/predicate.ts';
 import { buildResult } from '../statement/results.ts';
 import { abbreviate, sayMore, shorten, toList } from './lists.ts';
 import type { RunView } from './view.ts';
 
-export type StatedDrill = EvidencePredicate['results']['drills'][number] & { readonly procedure: Procedure };
+export type StatedDrill = EvidencePredicate['results']['drills'][number] & {
+  readonly procedure: Procedure;
+  /** Whether the statement lists a backup of this drill. */
+  readonly hasBackup: boolean;
+  readonly earlier: readonly EarlierResult[];
+};
 
 /** Statements of 0.2.0 and earlier have no procedure. It is derived from their reports, whose digests they have signed. */
-export const listStated = ({ predicate, run }: RunView): StatedDrill[] =>
+export const listStated = ({ predicate, run, earlier }: RunView): StatedDrill[] =>
   predicate.results.drills.flatMap(({ procedure, ...stated }) => {
-    if (procedure) return { ...stated, procedure };
+    const around = {
+      hasBackup: predicate.backup.some(({ drill }) => drill === stated.drill),
+      earlier: earlier.get(stated.drill) ?? [],
+    };
+    if (procedure) return { ...stated, ...around, procedure };
     const report = run.drills.find(({ name }) => name === stated.drill);
-    return report ? buildResult(report, []) : [];
+    return report ? { ...buildResult(report, []), ...around } : [];
   });
 
-/** Up to so many drills get a section each, and share so many rows of values. More get one row each. */
-const MOST = { sheets: 3, values: 18, rows: 30 };
+/** Up to so many drills get a row each. Up to so many also get a section, and share so many rows of values. */
+const MOST = { rows: 30, sheets: 3, values: 18 };
 
 /** @param drills the worst first */
-export function buildDrills(drills: readonly StatedDrill[], sheetTitle = 'Drill') {
-  const hasSheets = drills.length <= MOST.sheets;
+export function buildDrills(
+  drills: readonly StatedDrill[],
+  titles = { resultsTitle: 'Results', sheetTitle: 'Drill' },
+) {
   const mostValues = Math.floor(MOST.values / Math.max(1, drills.length));
+  const rows = buildResultRows(drills.map(toShownResult)).filter(
+    // A row that says what was not tested is never left out.
+    ({ caveats }, index) => index < MOST.rows || caveats.length > 0,
+  );
   return {
-    sheetTitle,
-    sheets: hasSheets ? drills.map((one) => buildSheet(one, mostValues)) : [],
-    rows: hasSheets ? [] : drills.slice(0, MOST.rows).map(buildRow),
-    moreRows: sayMore(drills.length - MOST.rows, 'drill'),
+    ...titles,
+    rows,
+    moreRows: sayMore(drills.length - rows.length, 'drill'),
+    skipped: listSkipped(drills.flatMap(({ procedure }) => procedure.disaster ?? [])),
+    sheets: drills.length <= MOST.sheets ? drills.map((one) => buildSheet(one, mostValues)) : [],
   };
 }
 
-function buildRow({ drill, verdict, procedure, rta, rto, rpa, rpo, rpaIsLowerBound }: StatedDrill) {
+function toShownResult(stated: StatedDrill): ShownResult & { readonly source: string } {
+  const { drill, verdict, procedure, rpaIsLowerBound, lostWrites, acknowledgedWrites, parts, earlier } =
+    stated;
   const [source] = procedure.sources;
-  const of = (asked: number | null): string => (asked === null ? '' : ` of ${formatObjective(asked)}`);
   return {
     drill,
-    verdict: VERDICT_SIGNS[verdict],
-    backup: source ? `production: ${source.id ?? source.takenAt.slice(0, 10)}` : procedure.data,
-    recovery: formatTime(rta) + of(rto),
-    age: formatLossWindow(rpa, rpaIsLowerBound) + of(rpo),
+    verdict,
+    failure: procedure.scenario,
+    source: source ? `production: ${source.id ?? source.takenAt.slice(0, 10)}` : procedure.data,
+    caveats: [procedure.disaster?.notTested ?? []].flat(),
+    rtaSeconds: stated.rta,
+    rtoSeconds: stated.rto,
+    rpaSeconds: stated.rpa,
+    rpoSeconds: stated.rpo,
+    rpaIsLowerBound,
+    lostWrites,
+    acknowledgedWrites,
+    isPartial: parts !== undefined,
+    earlier,
   };
 }
 
@@ -61,10 +91,10 @@ function buildSheet(stated: StatedDrill, mostValues: number) {
     drill,
     verdict: VERDICT_SIGNS[verdict],
     facts: toList({
-      Backup: describeBackups(procedure),
+      Backup: describeBackups(stated),
       ...describeRetained(stated),
       Data: `${procedure.data === 'production' ? 'Production data' : 'Test data (fixtures)'}${basis ? `, ${describeBasis(basis)}` : ''}`,
-      Procedure: describeSteps(procedure),
+      Procedure: describeSteps(stated),
       Checks: `${countOf('pass')} passed, ${countOf('fail')} failed, ${countOf('unproven')} not checked or not proven`,
     }),
     values: values.slice(0, mostValues),
@@ -72,12 +102,12 @@ function buildSheet(stated: StatedDrill, mostValues: number) {
   };
 }
 
-const describeBackups = ({ sources, kind }: Procedure): string =>
-  sources.length > 0
-    ? capitalize(abbreviate(sources.map(describeSource), 3, '; '))
-    : kind === 'stored-backup'
-      ? 'None: the drill stopped before the restore'
-      : `Made during the drill${kind === 'backup-job' ? ", by the system's own backup job" : ''}`;
+function describeBackups({ procedure: { sources, kind, disaster }, hasBackup }: StatedDrill): string {
+  if (sources.length > 0) return capitalize(abbreviate(sources.map(describeSource), 3, '; '));
+  if (kind === 'stored-backup') return 'None: the drill stopped before the restore';
+  if (isPartialLoss(disaster) && !hasBackup) return 'None was restored';
+  return `Made during the drill${kind === 'backup-job' ? ", by the system's own backup job" : ''}`;
+}
 
 /** A repository may keep its databases and volumes for different times. The shortest history counts. */
 function describeRetained({ checks, procedure }: StatedDrill): Record<string, string> {
@@ -90,11 +120,17 @@ function describeRetained({ checks, procedure }: StatedDrill): Record<string, st
   };
 }
 
-function describeSteps({ kind, scenario, runbooks, steps }: Procedure): string {
+function describeSteps({ procedure, hasBackup }: StatedDrill): string {
+  const { kind, scenario, disaster, runbooks, steps } = procedure;
+  const ofPartialLoss = hasBackup
+    ? `ran its backup job, simulated a failure (${scenario}), and recovered from it with data from the backup`
+    : `simulated a failure (${scenario}), and recovered from it`;
+  const ofJob = isPartialLoss(disaster)
+    ? ofPartialLoss
+    : 'ran its backup job, destroyed the environment, and restored the backup';
   const start = {
     'stored-backup': 'Restored the stored backup into an empty, isolated Docker environment',
-    'backup-job':
-      'Deployed the system with test data in an isolated Docker environment, ran its backup job, destroyed the environment, and restored the backup',
+    'backup-job': `Deployed the system with test data in an isolated Docker environment, ${ofJob}`,
     scenario: `Simulated a failure in an isolated Docker environment (${scenario}), and recovered from it`,
   }[kind];
   const by = runbooks.length > 0 ? `, following ${runbooks.join(', ')}` : '';

@@ -158,6 +158,7 @@ function describeDrill(report: Report, run: string) {
         'checks-failed': failed,
         'checks-unproven': unproven,
         'checks-not-checked': notChecked,
+        'not-tested': report.job?.disaster?.notTested ?? null,
       }),
       ...listNotChecked(checks).map(({ check, reason }) => property('not-checked', `${check}: ${reason}`)),
     ],

@@ -54,7 +54,7 @@ function buildPage(period: PeriodEvidence) {
     parts: listParts(runs),
     findings,
     identity: identity ? listIdentity(identity) : [],
-    ...buildDrills(listLast(runs), 'Last result of'),
+    ...buildDrills(listLast(runs), { resultsTitle: 'Last results', sheetTitle: 'Last result of' }),
     inconclusive: listInconclusive(runs),
     trust: buildTrust(period),
     untested: scope ? listUntested(scope) : [],

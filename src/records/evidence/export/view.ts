@@ -1,6 +1,7 @@
 // One run as every export shows it: what was signed, and what that means for the controls that evidence.yml names.
 import { createHash } from 'node:crypto';
 import { describeNotChecked, listNotChecked } from '../../../pipeline/report/check-status.ts';
+import { readEarlierResults } from '../../../pipeline/report/earlier-results.ts';
 import type { Run } from '../../../pipeline/report/schema.ts';
 import { count } from '../../../support/count.ts';
 import type { EvidencePredicate } from '../format/predicate.ts';
@@ -27,6 +28,7 @@ export async function readRunView(directory: string, circumstances?: readonly st
     predicate,
     people: factsOf(sealed)?.people,
     digest,
+    earlier: readEarlierResults(directory),
     circumstances: circumstances ?? describeCircumstances(readReports(directory)).map(({ text }) => text),
     /** Null if the run is unsigned. */
     keyId: bundle?.keyId ?? null,

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { hex64 } from '../../../model/fact.ts';
 import { VERDICTS } from '../../../drill/verdict/verdict.ts';
 import { BackupSource } from '../../../model/artifact.ts';
+import { DisasterFact } from '../../../model/failure.ts';
 import { PartFact } from '../../../model/part.ts';
 import { Report } from '../../../pipeline/report/schema.ts';
 import { EvidenceFacts } from './facts.ts';
@@ -125,6 +126,9 @@ const Procedure = z.object({
   kind: z.enum(['stored-backup', 'backup-job', 'scenario']),
   data: z.enum(['production', 'fixtures']),
   scenario: z.string().describe('the kind of failure'),
+  disaster: DisasterFact.extend({ file: z.string().describe('of the drill') })
+    .optional()
+    .describe('set for a backup job drill with the field `disaster`'),
   sources: z.array(BackupSource).describe('the stored backups that it restored'),
   runbooks: z.array(z.string()),
   steps: z.array(z.string()).describe('of the restore, in their order'),

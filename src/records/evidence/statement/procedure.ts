@@ -6,14 +6,15 @@ import { listSources } from '../../../pipeline/report/view/drill/backup-view.ts'
 import type { Procedure } from '../format/predicate.ts';
 
 export function describeProcedure(report: Report): Procedure {
-  const { stored, job, runbooks = [], steps, failureClass } = report;
+  const { stored, job, runbooks = [], steps, failureClass, file } = report;
   const sources = listSources(report);
   return {
     kind: job ? 'backup-job' : stored ? 'stored-backup' : 'scenario',
     data: stored || sources.length > 0 ? 'production' : 'fixtures',
     scenario: failureClass,
+    ...(job?.disaster && { disaster: { ...job.disaster, file } }),
     sources,
-    runbooks: runbooks.map(({ file }) => file),
+    runbooks: runbooks.map((runbook) => runbook.file),
     steps: ungroup(steps)
       .filter(({ phase, harness, gap, name }) => phase === 'restore' && !harness && !gap && name !== OWN_CODE)
       .map(({ name }) => name),

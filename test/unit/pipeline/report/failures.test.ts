@@ -103,9 +103,11 @@ test('gives every kind of failure a separate page, also if their names differ in
 
 describe('the page of a run', () => {
   test('lists every drill without a script, with verdict, tags and methods for the filter', () => {
-    for (const { name } of run.drills) expect(html).toContain(`<a href="${name}&#x2F;report.html">`);
+    for (const { name } of run.drills) expect(html).toContain(`<a href="${name}&#x2F;report.html" title=`);
     expect(html.match(/<tr class="[a-z ]*" data-verdict=/g)).toHaveLength(run.drills.length);
-    expect(html).toContain('data-verdict="recovered" data-words="smoke nightly swarmState pgDump restic"');
+    expect(html).toContain(
+      'data-verdict="recovered" data-words="smoke swarmState pgDump restic the worker with the volume is lost"',
+    );
     expect(html).toContain('<form class="filter" hidden');
   });
 
@@ -119,7 +121,7 @@ describe('the page of a run', () => {
 test('compares one kind of failure over methods and engines', () => {
   const one = run.failures.find(({ failure }) => failure === ALL_NODES);
   if (!one) throw new Error('the catalogue has no loss of every node');
-  const page = renderFailure(one, 'run');
+  const page = renderFailure(one, run, 'run');
   expect(page).toContain('<th scope="col">Docker 20.10.24</th><th scope="col">Docker 28.5.2</th>');
   const [, row = ''] = /<th scope="row">rsync -a<\/th>([^]*?)<\/tr>/.exec(page) ?? [];
   expect(row).toContain('not drilled');

@@ -85,7 +85,7 @@ test('escapes every name and output on both pages', () => {
     { html: renderReport(report), scripts: 0 },
     { html: renderIndex(run, HOSTILE), scripts: 0 },
     { html: renderIndex(buildRun([report, report]), HOSTILE), scripts: 1 },
-    ...run.failures.map((failure) => ({ html: renderFailure(failure, HOSTILE), scripts: 1 })),
+    ...run.failures.map((failure) => ({ html: renderFailure(failure, run, HOSTILE), scripts: 0 })),
   ];
   expect(pages).toHaveLength(4);
   for (const { html, scripts } of pages) {

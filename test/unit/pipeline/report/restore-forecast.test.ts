@@ -27,10 +27,10 @@ const reportWith = (forecast?: Partial<RestoreForecast>): Report =>
 
 const headerOf = (page: string): string => page.slice(page.indexOf('<header'), page.indexOf('</header>'));
 
-test('shows a refusal and its remedy on the first screen and the terminal, and keeps the verdict', () => {
+test('shows a refusal and its remedy on the first screen, the run’s page and the terminal, and keeps the verdict', () => {
   const report = reportWith(REFUSED);
-  const pages = [renderReport(report), renderIndex(buildRun([report]), 'run')];
-  for (const text of [...pages.map(headerOf), formatDrill(report, createPalette()).join('\n')]) {
+  const [row = ''] = /<tr class="good"[^]*?<\/tr>/.exec(renderIndex(buildRun([report]), 'run')) ?? [];
+  for (const text of [headerOf(renderReport(report)), row, formatDrill(report, createPalette()).join('\n')]) {
     expect(text).toMatch(/secret key.*is external.*Give it a file/s);
     expect(text).not.toContain('Nothing has to be repaired');
   }

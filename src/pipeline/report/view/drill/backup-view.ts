@@ -2,6 +2,7 @@
 import type { BackupSource } from '../../../../model/artifact.ts';
 import { groupBy } from '../../../../support/backports/backports.ts';
 import { redactPasswords } from '../../../../support/redaction/passwords.ts';
+import { restoredNothing } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
 import { formatMinute } from '../format.ts';
 
@@ -34,8 +35,11 @@ export const describeSource = ({ repository, id = 'backup', takenAt }: BackupSou
   `${id} of ${formatMinute(takenAt)}, in ${repository}`;
 
 /** For a drill without a source. */
-export function describeOwnBackup({ stored, job, artifacts }: Report): { value: string; note: string } {
+export function describeOwnBackup(report: Report): { value: string; note: string } {
+  const { stored, job, artifacts } = report;
   if (stored) return { value: 'None was restored', note: 'the drill stopped before the restore' };
+  if (restoredNothing(report))
+    return { value: 'None was restored', note: 'this drill read nothing from the backup' };
   if (job) return { value: 'Made by your backup job', note: 'in this drill, from fixtures' };
   const methods = [...new Set(artifacts.map(({ method }) => method))];
   return methods.length === 0

@@ -6,7 +6,9 @@ import type { PartFact } from '../../../../model/part.ts';
 import { groupBy } from '../../../../support/backports/backports.ts';
 import { singularOf } from '../../../../support/count.ts';
 import { formatSize } from '../../../../support/size.ts';
+import { isPartialLoss } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
+import { type Bar, drawBars, MOST_BARS } from '../bars.ts';
 import { formatInteger, formatMinute, pluralize } from '../format.ts';
 import { openGapsOf } from './restore-view.ts';
 
@@ -33,7 +35,7 @@ export interface DataRow {
 
 interface Trend {
   readonly words: string;
-  readonly bars: readonly { x: number; y: number; height: number; isLast: boolean }[];
+  readonly bars: readonly Bar[];
 }
 
 const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> = {
@@ -146,7 +148,11 @@ function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report)
   const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
   // "0 of 0" would look like a match.
   if (result === 'fail' && restored === 0 && expected?.count === 0 && expected.from === 'fixtures')
-    return { ...row, restored: 'not restored', hasFailed: true };
+    return {
+      ...row,
+      restored: isPartialLoss(report.job?.disaster) ? 'not found' : 'not restored',
+      hasFailed: true,
+    };
   return {
     ...row,
     restored: formatCount(restored, unit),
@@ -154,14 +160,16 @@ function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report)
     expected: expected ? formatInteger(expected.count) : '',
     expectedWithUnit: expected ? formatCount(expected.count, unit) : '',
     expectedFrom: expected ? FROM[expected.from] : '',
-    explanation: explainCounts(data, result),
+    explanation: explainCounts(data, result, report),
     trend: buildTrend(data),
     hasFailed: row.hasFailed || result === 'fail',
   };
 }
 
 /** "The previous backup" explains a difference by itself. */
-function explainCounts(data: DataFact, result: CheckResult['result']): string {
+function explainCounts(data: DataFact, result: CheckResult['result'], { job }: Report): string {
+  const isPartial = isPartialLoss(job?.disaster);
+  const found = isPartial ? 'found' : 'restored';
   const { restored, expected } = data;
   const surplus = restored - (expected?.count ?? restored);
   if (expected?.from === 'production')
@@ -170,26 +178,19 @@ function explainCounts(data: DataFact, result: CheckResult['result']): string {
   const isCounted = expected?.from === 'fixtures' && (data.missing ?? data.added) === undefined;
   const parts = [
     [data.missing, 'missing'],
-    [data.changed, 'restored with differences'],
+    [data.changed, isPartial ? 'changed' : 'restored with differences'],
     [data.added, 'added'],
-    [isCounted ? Math.abs(surplus) : 0, surplus > 0 ? 'more restored' : 'fewer restored'],
+    [isCounted ? Math.abs(surplus) : 0, `${surplus > 0 ? 'more' : 'fewer'} ${found}`],
     [data.notCompared, 'more not compared'],
   ] as const;
   return parts.flatMap(([number, label]) => (number ? `${formatInteger(number)} ${label}` : [])).join(', ');
 }
 
-const TREND = { bars: 14, step: 6, height: 20 };
-
-/** The bars start at zero, so that ordinary growth does not look like a jump. */
 function buildTrend({ history = [], restored, unit }: DataFact): Trend | null {
-  const counts = [...history.map(({ count }) => count), restored].slice(-TREND.bars);
+  const counts = [...history.map(({ count }) => count), restored].slice(-MOST_BARS);
   if (counts.length < 2) return null;
-  const most = Math.max(1, ...counts);
   return {
     words: `${unit} in the last ${counts.length} backups: ${counts.map(formatInteger).join('; ')}`,
-    bars: counts.map((count, index) => {
-      const height = Math.max(1, Math.round((TREND.height * count) / most));
-      return { x: index * TREND.step, y: TREND.height - height, height, isLast: index === counts.length - 1 };
-    }),
+    bars: drawBars(counts),
   };
 }

@@ -1,8 +1,10 @@
 // What report.mustache shows of one drill, in addition to the fields of its report.
 import { countStatus, countSuffix, isOfLab, rankOf } from '../../check-status.ts';
+import { isPartialLoss } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
 import { capitalize, formatInteger, formatTime, phaseLabel, pluralize } from '../format.ts';
+import { listSkipped } from '../skipped-view.ts';
 import { signOfCheck, VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../../support/backports/backports.ts';
 import { buildAttachments } from './attachments-view.ts';
@@ -49,8 +51,12 @@ export function buildDrillView(report: Report) {
     recovery: buildRecovery(report),
     rehearsals: (report.runbooks ?? []).map((runbook, index) => buildRehearsal(runbook, index + 1)),
     restore: buildRestore(report),
-    // The steps of a drill file load the data through the engine's API, so their commands would be incomplete.
+    // The steps of a drill file load the data through the engine's API, so their commands would be incomplete. With `disaster`, each
+    // step of the recovery names its command, and the list is not folded away.
     runbook: !job && report.stored?.restoreCommand === undefined ? buildRunbook(report) : null,
+    recoveryCommands: job?.disaster && buildRunbook(report),
+    skipped: listSkipped([{ ...job?.disaster, file: report.file }]),
+    isPartialLoss: isPartialLoss(job?.disaster),
     runbookTitle: report.runbooks ? "The drill's commands" : 'Runbook',
     availability: buildAvailability(report),
     timeline: buildWaterfall(report),
@@ -86,7 +92,7 @@ const listRead = ({ artifacts, stored }: Report) =>
     return { ...artifact, part, path, changedAt };
   });
 
-function groupChecks({ checks, cleanup }: Report) {
+function groupChecks({ checks, cleanup, job }: Report) {
   const [own, ofLab] = [checks.filter((check) => !isOfLab(check)), checks.filter(isOfLab)];
   const others = (['unproven', 'not checked'] as const).map((status) => countSuffix(own, status)).join('');
   const failed = countStatus(own, 'fail');
@@ -99,7 +105,7 @@ function groupChecks({ checks, cleanup }: Report) {
       cleanup?.shellCommand !== undefined,
     ownChecks: {
       id: 'checks',
-      heading: 'Checks of the restored data',
+      heading: `Checks of the ${isPartialLoss(job?.disaster) ? 'data after the recovery' : 'restored data'}`,
       lead: '',
       checks: buildChecks({ checks: own }),
     },

@@ -65,6 +65,12 @@ function noticesOf(check: CheckResult): Notice[] {
 export const listUnproven = ({ checks }: Report): Notice[] =>
   checks.filter((check) => isUnresolved(check) && check.required).flatMap(noticesOf);
 
+export const listRefusals = (report: Report): Notice[] =>
+  refusalsOf(report).map(({ subject, detail, fix }) => ({
+    text: `A real restore would refuse to start. ${subject}: ${detail}`,
+    next: fix,
+  }));
+
 export function listWarnings(report: Report): Notice[] {
   const { checks, untestedEngines = [] } = report;
   return [
@@ -72,10 +78,7 @@ export function listWarnings(report: Report): Notice[] {
       text: describeUntested(version),
       next: 'If the drill does not recover, compare it with a run on a tested version',
     })),
-    ...refusalsOf(report).map(({ subject, detail, fix }) => ({
-      text: `A real restore would refuse to start. ${subject}: ${detail}`,
-      next: fix,
-    })),
+    ...listRefusals(report),
     ...checks
       .flatMap(({ comparison }) => comparison?.changes ?? [])
       .filter(({ isHalved }) => isHalved)
@@ -89,10 +92,12 @@ export function listWarnings(report: Report): Notice[] {
 }
 
 export function listUnchecked(report: Report): Notice[] {
-  const { checks, coverage, stored } = report;
+  const { checks, coverage, stored, job } = report;
+  const notTested = job?.disaster?.notTested;
   const uncovered = coverage.filter(({ checkedBy, count }) => checkedBy.length === 0 && count !== 0);
   const own = checks.filter((check) => !isOfLab(check));
   return [
+    ...(notTested === undefined ? [] : [{ text: notTested }]),
     ...describeBasisGap(report),
     ...(stored?.parts ?? []).map((part) => ({
       text: `Only a part of ${part.of} was restored: ${describeShare(part)}`,

@@ -7,17 +7,22 @@ import { formatTime, pluralize } from '../format.ts';
 const OVERLAP = 0.01;
 
 /** Returns null if no step of the restore has a command. */
-export function buildRunbook({ steps, marks, stored }: Pick<Report, 'steps' | 'marks' | 'stored'>) {
+export function buildRunbook({
+  steps,
+  marks,
+  stored,
+  job,
+}: Pick<Report, 'steps' | 'marks' | 'stored' | 'job'>) {
   const commands = steps
     .filter(({ phase, harness }) => phase === 'restore' && !harness)
-    .flatMap((step) => collectCommands(step, []))
+    .flatMap((step) => collectCommands(step, [], job ? 'outermost' : 'all'))
     .sort((a, b) => a.step.offset - b.step.offset);
   if (commands.length === 0) return null;
   return {
     count: pluralize(commands.length, 'command'),
     rows: commands.map(({ step, within, command }, index) => ({
       ...command,
-      on: stored?.isProject ? 'the machine' : command.on,
+      on: (stored ?? job)?.isProject ? 'the machine' : command.on,
       number: index + 1,
       purpose: [...within, step.name].join(' › '),
       at: marks.disaster === null ? '' : formatTime(Math.max(0, step.offset - marks.disaster)),
@@ -35,7 +40,9 @@ interface Command {
   readonly within: readonly string[];
 }
 
-const collectCommands = (step: Step, within: readonly string[]): Command[] => [
-  ...(step.command ? [{ step, within, command: step.command }] : []),
-  ...step.parts.flatMap((part) => collectCommands(part, [...within, step.name])),
-];
+/** @param which `outermost`: the command of a step stands for all its parts, as in a backup job drill */
+function collectCommands(step: Step, within: readonly string[], which: 'all' | 'outermost'): Command[] {
+  const own = step.command ? [{ step, within, command: step.command }] : [];
+  if (step.command && which === 'outermost') return own;
+  return [...own, ...step.parts.flatMap((part) => collectCommands(part, [...within, step.name], which))];
+}

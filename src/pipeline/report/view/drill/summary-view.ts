@@ -5,6 +5,7 @@ import type { CheckKind } from '../../../../model/check-kinds.ts';
 import type { PartFact } from '../../../../model/part.ts';
 import { isOfKind } from '../../../../model/released-words.ts';
 import { formatSeconds } from '../../../../support/clock.ts';
+import { isPartialLoss, restoredNothing } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../advice.ts';
 import {
@@ -39,10 +40,13 @@ interface Fact {
 /** The others are folded. */
 const SHOWN = { rows: 8, notices: 4, sources: 3 };
 
-/** @param level of its headings */
-export function buildSummary(report: Report, level = 2) {
+export function buildSummary(report: Report) {
   const rows = listData(report);
+  // Data that has survived the failure was not restored.
+  const found = isPartialLoss(report.job?.disaster) ? 'found' : 'restored';
   const columns = {
+    found: capitalize(found),
+    foundLabel: found,
     hasNewest: rows.some(({ newest }) => newest !== ''),
     hasTrend: rows.some(({ trend }) => trend !== null),
   };
@@ -55,10 +59,9 @@ export function buildSummary(report: Report, level = 2) {
     ['Not checked', 'neutral', listUnchecked(report)],
   ];
   return {
-    level,
     next: [adviseOn(report), adviseOnRemovedNodes(report)].filter(Boolean).join(' '),
     facts: listFacts(report),
-    data: first.length > 0 && { ...columns, rows: first, label: 'Restored data' },
+    data: first.length > 0 && { ...columns, rows: first, label: `${columns.found} data` },
     moreData: rest.length > 0 && {
       ...columns,
       rows: rest,
@@ -192,7 +195,10 @@ function describeLostWrites(report: Report): string | undefined {
     return `the drill made ${pluralize(acknowledgedWrites, 'test write')}, and none was lost`;
   // A backup from before the drill cannot contain any of them.
   if (lostBeforeBackup === 0 && listSources(report).length > 0) return undefined;
-  return lostBeforeBackup === 0
+  // After a partial loss, only a green drill shows that the lost writes were those of the restored data.
+  const isOfRestore =
+    !isPartialLoss(report.job?.disaster) || (report.verdict === 'recovered' && !restoredNothing(report));
+  return lostBeforeBackup === 0 && isOfRestore
     ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;
 }

@@ -1,80 +1,71 @@
-// The table "failure by recovery time": a group for each kind of failure, a row with a bar for each drill.
+// The results of some drills of a run, as failures.mustache shows them on the page of the run and on that of a kind of failure.
 import { labelOfFailure } from '../../../../drill/failure-class.ts';
-import { formatRpa } from '../../../../drill/writes/data-loss.ts';
 import { VERDICTS } from '../../../../drill/verdict/verdict.ts';
-import type { FailureClass, FailureRow } from '../../schema.ts';
-import { formatOthers } from '../../measure/side-by-side.ts';
-import {
-  capitalize,
-  cssPercent,
-  formatInteger,
-  formatObjective,
-  formatShare,
-  formatTime,
-  pluralize,
-} from '../format.ts';
-import { VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../../support/backports/backports.ts';
-
-/** Shorter than `not measured`: the columns of the table are narrow. */
-const NONE = '–';
+import type { EarlierResults } from '../../earlier-results.ts';
+import { formatOthers } from '../../measure/side-by-side.ts';
+import type { FailureClass, FailureRow, Report, Run } from '../../schema.ts';
+import { listRefusals, listWarnings } from '../drill/notices-view.ts';
+import { briefReason } from '../drill/problems.ts';
+import { openGapsOf } from '../drill/restore-view.ts';
+import { capitalize, formatShare, formatTime, pluralize } from '../format.ts';
+import { buildResultRows } from '../results-view.ts';
+import { listSkipped } from '../skipped-view.ts';
+import { VERDICT_SIGNS } from '../verdict-view.ts';
 
 /** @param root the way from the page to the run's directory: empty, or `../` */
-export function buildFailureTable(classes: readonly FailureClass[], root: string) {
-  const rows = classes.flatMap((one) => one.rows);
-  const times = rows.flatMap((row) => [row.rtaSeconds, row.rtoSeconds, row.provenSeconds].map(Number));
-  const scale = Math.max(0, ...times) * 1.02;
-  return {
-    groups: classes.map(({ failure, page, rows: own }) => ({
-      failure: capitalize(labelOfFailure(failure)),
-      page: `${root}${page}`,
-      isSingle: own.length === 1,
-      drills: pluralize(own.length, 'drill'),
-      rows: own.map((row) =>
-        buildRow(row, own.length === 1 ? labelOfFailure(failure) : row.title, root, scale),
-      ),
+export function buildFailureTable(
+  { failures, drills }: Pick<Run, 'failures' | 'drills'>,
+  earlier: EarlierResults,
+  root: string,
+) {
+  const shown = failures
+    .flatMap(({ rows }) => rows)
+    .flatMap((row) => {
+      const report = drills.find(({ name }) => name === row.drill);
+      return report ? { row, report } : [];
+    });
+  const rows = buildResultRows(
+    shown.map(({ row, report }) => ({
+      ...row,
+      failure: report.failureClass,
+      link: linkTo(row.drill, root),
+      keywords: [...row.tags, ...row.methods, row.title].join(' '),
+      reason: row.verdict !== 'recovered' && { text: capitalize(briefReason(report)) },
+      caveats: listCaveats(report),
+      isPartial: report.stored?.inParts !== undefined,
+      others: row.othersDuringRecovery ? `next to ${formatOthers(row.othersDuringRecovery)}` : false,
+      earlier: earlier.get(row.drill) ?? [],
     })),
+  );
+  return {
+    rows,
+    hasFilter: rows.length > 1,
+    skipped: listSkipped(shown.map(({ report: { file, job } }) => ({ ...job?.disaster, file }))),
     unproven: listUnproven(rows, root),
     verdicts: VERDICTS.map((verdict) => ({ value: verdict, word: VERDICT_SIGNS[verdict].word })),
     count: pluralize(rows.length, 'drill'),
   };
 }
 
-/** @param name what fails where the row is the only one of its group, else the title of the drill */
-function buildRow(row: FailureRow, name: string, root: string, scale: number) {
-  const { rtaSeconds: rta, provenSeconds: proven, rtoSeconds: rto, dominant } = row;
-  return {
-    ...row,
-    ...VERDICT_SIGNS[row.verdict],
-    checks: { ...row.checks, unproven: row.checks.unproven - (row.checks.notChecked ?? 0) },
-    words: [...row.tags, ...row.methods].join(' '),
-    name: capitalize(name),
-    title: name !== row.title && row.title,
-    link: linkTo(row.drill, root),
-    reason: row.verdict !== 'recovered' && row.reason,
-    rta: formatTime(rta),
-    measured: rta !== null,
-    length: rta !== null && cssPercent(rta, scale),
-    until: proven !== null && cssPercent(proven, scale),
-    mark: rto !== null && cssPercent(rto, scale),
-    rto: rto !== null && formatObjective(rto),
-    others: row.othersDuringRecovery && `next to ${formatOthers(row.othersDuringRecovery)}`,
-    proven: proven === null ? NONE : formatTime(proven),
-    rpa: formatRpa(row, NONE),
-    lost: row.lostWrites === null ? NONE : formatInteger(row.lostWrites),
-    written: row.lostWrites !== null && formatInteger(row.acknowledgedWrites),
-    gap:
-      row.longestGapSeconds === null
-        ? NONE
-        : `${row.gapIsLowerBound ? '≥ ' : ''}${formatTime(row.longestGapSeconds)}`,
-    dominant: dominant && { ...dominant, share: formatShare(dominant.seconds, rta ?? 0) },
-  };
+function listCaveats(report: Report): string[] {
+  const { job, stored } = report;
+  const refusals = listRefusals(report);
+  const gaps = openGapsOf(report).map(({ subject }) => subject);
+  const warnings = listWarnings(report).length - refusals.length;
+  return [
+    job?.disaster?.notTested ?? [],
+    refusals.map(({ text, next }) => [text, next ?? []].flat().join('. ')),
+    gaps.length > 0 ? `A real restore would skip ${gaps.join(', ')}.` : [],
+    stored?.earlier === undefined ? [] : `Not the newest backup, but ${stored.earlier}.`,
+    warnings > 0 ? `Its page has ${pluralize(warnings, 'warning')}.` : [],
+  ].flat();
 }
 
 const linkTo = (drill: string, root: string): string => `${root}${encodeURIComponent(drill)}/report.html`;
 
 /** Lists what could not be tested, each check and reason once, with its drills. */
-function listUnproven(rows: readonly FailureRow[], root: string) {
+function listUnproven(rows: readonly Pick<FailureRow, 'drill' | 'unproven'>[], root: string) {
   const all = rows.flatMap(({ drill, unproven }) =>
     unproven.map((one) => ({ ...one, drill, link: linkTo(drill, root) })),
   );
@@ -84,15 +75,19 @@ function listUnproven(rows: readonly FailureRow[], root: string) {
   }));
 }
 
-/** What failure-class.mustache shows: the drills of one kind of failure, by method and by version of the engine. */
-export function buildFailureView(one: FailureClass, run: string) {
+/** What failure-class.mustache shows: the drills of one kind of failure, by method and by version of the engine, and their longest steps. */
+export function buildFailureView(one: FailureClass, { drills }: Run, earlier: EarlierResults) {
   const engineOf = ({ engine }: FailureRow): string => engine || 'unknown';
   const engines = [...new Set(one.rows.map(engineOf))].sort();
   const byMethod = groupBy(one.rows, ({ method }) => method || 'no backup method');
+  const table = buildFailureTable({ failures: [one], drills }, earlier, '../');
   return {
-    ...buildFailureTable([one], '../'),
+    ...table,
+    rows: table.rows.map(({ dominant, ...row }) => ({
+      ...row,
+      longestStep: dominant && { ...dominant, share: formatShare(dominant.seconds, row.rtaSeconds ?? 0) },
+    })),
     failure: labelOfFailure(one.failure),
-    run,
     engines,
     methods: [...byMethod].map(([method, rows]) => ({
       method,

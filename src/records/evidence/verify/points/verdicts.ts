@@ -1,6 +1,7 @@
 // Point 6: each verdict follows from the checks and measurements, and statement and plan say what the journals say. The rules of verdicts
 // are written again here, on purpose, from the report only: a mistake in the program's own rules must not hide behind itself.
 import { count } from '../../../../support/count.ts';
+import type { DisasterFact } from '../../../../model/failure.ts';
 import type { Report } from '../../../../pipeline/report/schema.ts';
 import { describeObjectives } from '../../format/as-strict.ts';
 import { ARTIFACT, BUNDLE_FILE, PLAN_FILE, STATEMENT_FILE, TEST_RESULT_FILE } from '../../format/files.ts';
@@ -140,15 +141,28 @@ function checkClaims(
   compare('its exitCode does not match the journals', run.exitCode, results.exitCode);
   compare('its artifacts do not match the journals', distinct(artifacts), distinct(claimedArtifacts));
   const actual = new Map(
-    drills.map(({ report: { name, startedAt, verdict, basis, actual: measured, checks } }) => {
+    drills.map(({ report: { name, startedAt, verdict, basis, actual: measured, checks, job } }) => {
       const { rtaSeconds: rta, rpaSeconds: rpa, lostWrites } = measured;
-      return [name, { startedAt, verdict, basis, rta, rpa, lostWrites, checks: checks.map(nameResult) }];
+      const failure = nameFailure(job?.disaster);
+      return [
+        name,
+        { startedAt, verdict, basis, rta, rpa, lostWrites, failure, checks: checks.map(nameResult) },
+      ];
     }),
   );
   const claimed = new Map(
-    results.drills.map(({ drill, startedAt, verdict, basis, rta, rpa, lostWrites, checks }) => [
+    results.drills.map(({ drill, startedAt, verdict, basis, rta, rpa, lostWrites, checks, procedure }) => [
       drill,
-      { startedAt, verdict, basis, rta, rpa, lostWrites, checks: checks.map(nameResult) },
+      {
+        startedAt,
+        verdict,
+        basis,
+        rta,
+        rpa,
+        lostWrites,
+        failure: nameFailure(procedure?.disaster),
+        checks: checks.map(nameResult),
+      },
     ]),
   );
   for (const name of distinct([...actual.keys(), ...claimed.keys()]))
@@ -156,6 +170,8 @@ function checkClaims(
 }
 
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
+const nameFailure = (disaster: DisasterFact | undefined) =>
+  disaster && { name: disaster.name, notTested: disaster.notTested };
 type Claim = Pick<Report['checks'][number], 'name' | 'result' | 'notChecked' | 'data'>;
 const nameResult = ({ name, result, notChecked, data }: Claim): Claim => ({ name, result, notChecked, data });
 

@@ -11,6 +11,7 @@ import { type MadeRun, SampleReports } from '../../../../support/evidence/signed
 import { renderVerification } from '../../../../../src/records/evidence/verify/print.ts';
 import { verifyEvidence } from '../../../../../src/records/evidence/verify/verify.ts';
 import { pin, pointOf, problemsOf } from '../../../../support/evidence/verified.ts';
+import { powerCutSample } from '../../../../support/report/disasters.ts';
 import { notRecoveredSample, recoveredSample } from '../../../../support/report/samples.ts';
 
 interface Scene {
@@ -234,6 +235,19 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
       });
     },
     '6: ledger: its drills, tags or times differ from those in the journals',
+  ],
+  [
+    'a statement that leaves out what a drill did not test',
+    async ({ reports }) => {
+      const { directory } = await reports.startRun({
+        startedAt: '2026-11-24T08:00:00.000Z',
+        drills: [powerCutSample()],
+      });
+      const run = await writeRunReport(directory);
+      for (const { job } of run.drills) delete job?.disaster?.notTested;
+      await sealRun({ authority: undefined, directory, run, key: signingKey(reports.key) });
+    },
+    '6: evidence.sigstore.json: its results for shop-job.power-cut do not match the journal',
   ],
   [
     'an entry that was added without the key',

@@ -3,6 +3,8 @@ import type { JournalEvent } from '../../../../../../src/drill/events.ts';
 import { buildReport } from '../../../../../../src/pipeline/report/build.ts';
 import { renderReport } from '../../../../../../src/pipeline/report/html.ts';
 import { buildRunbook } from '../../../../../../src/pipeline/report/view/drill/runbook-view.ts';
+import { powerCutSample } from '../../../../../support/report/disasters.ts';
+import { jobSample } from '../../../../../support/report/job.ts';
 import { recoveredSample } from '../../../../../support/report/samples.ts';
 
 const rows = (events: readonly JournalEvent[] = recoveredSample()) =>
@@ -70,4 +72,23 @@ test('is a section of the page, and left out where no step has a command', () =>
     return step;
   });
   expect(renderReport(buildReport(without))).not.toContain('id="runbook"');
+});
+
+test('in a backup job drill, the command of a step stands for those of its parts', () => {
+  const command = { on: 'm1', line: 'swarm-drill restore --only db' };
+  const linesOf = (events: readonly JournalEvent[]): string[] =>
+    rows(
+      events.map((event) =>
+        event.event === 'step' && event.name === 'restore the database' ? { ...event, command } : event,
+      ),
+    ).map(({ line }) => line);
+  expect(linesOf(powerCutSample()).slice(-2)).toEqual([expect.stringContaining('node update'), command.line]);
+  expect(linesOf(recoveredSample()).slice(-2)).toEqual([command.line, expect.stringContaining('pg_restore')]);
+});
+
+test('is shown unfolded for a backup job drill with `disaster`, and left out for one without', () => {
+  const [unfolded, ...folds] = renderReport(buildReport(powerCutSample())).split('<details class="fold"');
+  expect(unfolded).toContain('docker swarm join --token');
+  expect(folds.join('')).not.toContain('id="runbook"');
+  expect(renderReport(buildReport(jobSample()))).not.toContain('id="runbook"');
 });

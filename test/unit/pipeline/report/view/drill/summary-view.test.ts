@@ -5,6 +5,7 @@ import { renderIndex, renderReport } from '../../../../../../src/pipeline/report
 import { buildRun } from '../../../../../../src/pipeline/report/run.ts';
 import type { Report } from '../../../../../../src/pipeline/report/schema.ts';
 import { buildSummary } from '../../../../../../src/pipeline/report/view/drill/summary-view.ts';
+import { textOf } from '../../../../../support/report/page-text.ts';
 import {
   inconclusiveSample,
   notRecoveredSample,
@@ -12,12 +13,6 @@ import {
 } from '../../../../../support/report/samples.ts';
 import { countedSample } from '../../../../../support/report/stored.ts';
 
-const textOf = (html: string): string =>
-  html
-    .replaceAll(/<(head|svg)\b[^]*?<\/\1>/g, '')
-    .replaceAll(/<[^>]+>/g, ' ')
-    .replaceAll('&#x2F;', '/')
-    .replaceAll(/\s+/g, ' ');
 const firstScreen = (report: Report): string => textOf(renderReport(report).split('</header>')[0] ?? '');
 const listed = (report: Report, heading: string): string[] =>
   buildSummary(report)
@@ -63,10 +58,10 @@ test('a red page has the command that accepts the loss', () => {
   );
 });
 
-test('a green run with one drill has no filter, no ranking and no heading about a failure', () => {
+test('a green run with one drill has no filter and no ranking, and speaks only of a simulated failure', () => {
   const page = renderIndex(buildRun([buildReport(countedSample())]), 'run');
   expect(page).not.toMatch(/<form|<script/);
-  expect(textOf(page)).not.toMatch(/failure|is gone|by recovery time/i);
+  expect(textOf(page)).not.toMatch(/(?<!simulated )failure|is gone|by recovery time/i);
 });
 
 test('writes from after the backup are no loss, and a drill with fixtures says that it read no backup', () => {
