@@ -9,6 +9,7 @@ const pages = [...(await samplePages()).values()];
 describe('the pictures of the manual', needs('Chromium'), () => {
   test.for([
     ['runbook', 'id="rehearsal-1"', '[aria-labelledby="rehearsal-1"]'],
+    ['run', 'shop-job.power-cut', '.failures'],
     ['all-runs', 'id="nights"', 'body'],
     ['period', 'Evidence of a period', 'body'],
   ] as const)('%s shows a part that its page still has', async ([name, text, part]) => {
