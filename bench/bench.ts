@@ -10,6 +10,7 @@ import { comparison } from './comparison/comparison.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
 import { drill } from './drill.ts';
 import { example } from './example.ts';
+import { failures } from './failures.ts';
 import { firstRun } from './first-run.ts';
 import { growth } from './growth.ts';
 import { init } from './init.ts';
@@ -42,6 +43,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   commits,
   comparison,
   example,
+  failures,
   growth,
   init,
   parts,
@@ -58,6 +60,7 @@ const ONLY_BY_NAME = [
   'commits',
   'comparison',
   'example',
+  'failures',
   'growth',
   'init',
   'parts',

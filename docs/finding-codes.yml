@@ -32,6 +32,13 @@ acknowledged-write-missing:
   - params:
       id: order-17
     text: "order-17: was acknowledged and is missing"
+anonymous-volume-lost:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      path: /var/lib/postgresql/data
+    text: db keeps its data in /var/lib/postgresql/data without a named volume, so its new task started empty (deploy/shop.yml, line 3)
+    advice: Mount a named volume at /var/lib/postgresql/data in the service db
 archive-possibly-nested:
   - subject: uploads
     params:
@@ -238,6 +245,20 @@ data-not-restored:
         services:
           - web
     text: "uploads was not restored: the drill has no restore target for uploads (used by service web)"
+data-not-survived:
+  - subject: database shop
+    params:
+      names:
+        - orders
+      total: 1
+    text: "database shop was damaged, and the recovery did not restore it (lost or changed: orders)"
+    advice: If the failure damages this data, add its restore target to those that the recovery restores. Otherwise, check that its service uses the same volume as before
+  - subject: volume uploads
+    params:
+      names: []
+      total: 0
+    text: volume uploads was damaged, and the recovery did not restore it
+    advice: If the failure damages this data, add its restore target to those that the recovery restores. Otherwise, check that its service uses the same volume as before
 data-outside-volumes:
   - subject: shop_web.1
     params:
@@ -253,6 +274,10 @@ data-outside-volumes:
         - /srv/c.pdf
       more: 9
     text: "shop_web.1: /srv/a.pdf, /srv/b.pdf, /srv/c.pdf and 9 more: written outside of every volume, and gone when the task is replaced"
+data-rolled-back:
+  - subject: volume uploads
+    text: volume uploads has lost the writes from after the backup, although the recovery did not restore it
+    advice: Check that nothing overwrites it with an older copy, such as an entrypoint that restores at each start
 data-store-empty:
   - subject: cache
     params:
@@ -1168,6 +1193,21 @@ inventory-object-unexpected:
     params:
       kind: networks
     text: "networks: restore_net was not there before"
+job-on-other-node:
+  - params:
+      mount: volume uploads
+      node: worker-1
+      jobNode: manager-1
+      service: backup
+      at: deploy/shop.yml, line 12
+    text: "volume uploads on worker-1 was not restored: the backup job runs on manager-1, and sees only the data of that node (deploy/shop.yml, line 12)"
+    advice: Give the service backup the placement constraint of the one that uses volume uploads, or run a job on each node that has data
+  - params:
+      mount: volume uploads
+      node: worker-1
+      jobNode: manager-1
+    text: "volume uploads on worker-1 was not restored: the backup job runs on manager-1, and sees only the data of that node"
+    advice: Run the job on every node that has data, for example in a service with the placement constraint of the one that uses volume uploads
 kernel-lacks-ipvs:
   - text: "the kernel has no IPVS (ip_vs): virtual IPs and the routing mesh carry no traffic here"
 leader-count-wrong:
@@ -1242,6 +1282,25 @@ materialized-view-not-refreshed:
       view: public.near_tools
       error: could not connect to server "hq"
     text: 'the materialized view public.near_tools could not be refreshed: could not connect to server "hq"'
+may-start-on-empty-volume:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      volume: data
+      home: manager-1
+      node: worker-1
+      isBackup: false
+    text: "db has no placement constraint that keeps it with its data: after this failure, Swarm may start it on worker-1, where it gets an empty volume data (deploy/shop.yml, line 3)"
+    advice: "Add a placement constraint that only one node meets to the service db (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
+  - params:
+      service: backup
+      at: deploy/shop.yml, line 3
+      volume: data
+      home: manager-1
+      node: worker-1
+      isBackup: true
+    text: "backup has no placement constraint that keeps it with its data: after this failure, Swarm may start it on worker-1, where it backs up an empty volume data (deploy/shop.yml, line 3)"
+    advice: "Add a placement constraint that only one node meets to the service backup (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
 metadata-changed:
   - params:
       mount: volume uploads
@@ -1362,6 +1421,12 @@ mounts-unproven:
       advice: Write test data to it in `seed`
     text: the mount "invoices" was empty before the backup, so its restore was not tested
     advice: Write test data to it in `seed`
+never-saves:
+  - params:
+      service: sessions
+      at: deploy/shop.yml, line 20
+    text: sessions never saves its data to disk, so a crash loses all of it (deploy/shop.yml, line 20)
+    advice: "Start the server with `--appendonly yes`. If it is a cache, add `sessions: { empty: <reason> }` to `restore`"
 new-task-not-running:
   - subject: web
     params:
@@ -1494,8 +1559,28 @@ node-not-active:
       state: error
       error: certificate has expired
     text: "m1: expected active, got error certificate has expired"
+nodes-not-recovered:
+  - params:
+      nodes:
+        - manager-2
+        - manager-3
+    text: the recovery neither started nor replaced manager-2, manager-3
+    advice: In `recover`, call `app.replaceNodes()` for destroyed nodes, and `undo()` of the disaster for stopped ones
 not-in-baseline:
   - text: it did not exist before the backup job
+not-restarted:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      isProject: true
+    text: db did not start again, because it has no restart policy that starts it (deploy/shop.yml, line 3)
+    advice: "Add `restart: unless-stopped` to the service db, and to the other services that must run"
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      isProject: false
+    text: db did not start again, because it has no restart policy that starts it (deploy/shop.yml, line 3)
+    advice: In the service db, set `deploy.restart_policy.condition` to `any`, or remove it
 nothing-to-compare:
   - text: there was nothing to compare
 older-backups-gone:
@@ -2172,6 +2257,20 @@ runbook-waits-for-input:
     text: "restore.sh, line 12: `./confirm.sh` waits for input: add the answer to the list `runbook.answers` in the drill file"
 runbook-works-on-second-run:
   - text: the drill ran the runbook a second time, and then no line failed, so the runbook probably has to wait for something before this line
+saves-periodically:
+  - params:
+      service: sessions
+      interval: 3600
+    text: sessions saves a single change only after 1 h, so a crash may lose the writes of that time
+    advice: Set `rpo` to have the drill judge that
+saves-too-rarely:
+  - params:
+      service: sessions
+      at: deploy/shop.yml, line 20
+      interval: 3600
+      rpo: 300
+    text: sessions saves a single change only after 1 h, so a crash loses more than the RPO of 5 min (deploy/shop.yml, line 20)
+    advice: Start the server with `--appendonly yes`, or shorten its `save` intervals
 secret-files-may-be-zeroed:
   - subject: uploads
     params:
@@ -2304,6 +2403,16 @@ sqlite-full-text-index-stale:
     params:
       databases: 1
     text: "data has 1 SQLite database with a full-text index that differs from its table: rebuild the index if searches miss rows"
+started-on-empty-volume:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      volume: data
+      home: manager-1
+      node: worker-1
+      isBackup: false
+    text: "db has no placement constraint that keeps it with its data: Swarm started it on worker-1 with an empty volume data, while the data is on manager-1 (deploy/shop.yml, line 3)"
+    advice: "Add a placement constraint that only one node meets to the service db (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
 subnet-outside-pool:
   - params:
       leader: m1

@@ -31,6 +31,7 @@ export {
   type StackWorkload,
 } from './drill-kinds/scenario/workload.ts';
 export type { DeployedStacks } from './drill-kinds/scenario/deployed-stacks.ts';
+export type { DrilledApp } from './drill-kinds/backup-job/drilled-app.ts';
 export type { RunningApp } from './pipeline/deploy/app/running-app.ts';
 export type { StackData } from './drill-kinds/scenario/stack-data.ts';
 export type { StoredPart } from './drill-kinds/scenario/stored-part.ts';

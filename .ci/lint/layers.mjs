@@ -72,6 +72,14 @@ const LIBRARY = {
   [MANIFEST]: { may: ['support', 'model'] },
   [REPORT]: { may: ['support', 'model', 'drill'] },
   ...inOrder(STEPS, BELOW_STEPS),
+  'drill-kinds/backup-job': {
+    may: [
+      ...BELOW_STEPS,
+      ...STEPS.slice(0, STEPS.indexOf('drill-kinds/backup-job')),
+      'pipeline/destroy',
+      'pipeline/restore/recoveries',
+    ],
+  },
 
   [EVIDENCE_FORMAT]: { may: [...BELOW_RECORDS, TRENDS] },
   'records/history': { may: [...BELOW_RECORDS, EVIDENCE_FORMAT] },

@@ -44,6 +44,11 @@ export interface Database {
     login: Variables,
     leaveOut: readonly string[],
   ) => Promise<KeyDigests>;
+  /**
+   * For a server that keeps its data in memory: has it save now if it does so periodically.
+   * @returns the seconds after which it saves a single change: 0 if it logs each write, Infinity if it never saves; undefined if it won't say
+   */
+  readonly save?: (server: ServiceRef, login: Variables) => Promise<number | undefined>;
   /** Returns the variables with which its tools sign in. */
   login?(container: RunningContainer, service: Described): Promise<Variables>;
 }

@@ -4,7 +4,7 @@ import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan } from '../drill/stored-plan.ts';
 import type { Drill } from '../drill/plan.ts';
 import { STORED_BACKUP } from '../drill/failure-class.ts';
-import type { Tag } from '../drill/tags.ts';
+import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { reportFact } from '../support/trace.ts';
 import { BackupDrill, type BackupDrillInput } from '../project/drill-file/definition.ts';
@@ -25,6 +25,8 @@ import { selectChecks } from '../pipeline/verify/checks/select.ts';
 import { describeConditions, objectivesOf, tagsOf } from './stored-backup/conditions.ts';
 import { isInParts } from '../project/drill-file/targets.ts';
 import { declareJobDrill, type JobFunctions } from './backup-job/job-drill.ts';
+import type { Failure, NamedAftermath } from './backup-job/failures/failure.ts';
+import type { Topology } from '../lab/swarm/name-nodes.ts';
 import { checkNumbers } from '../project/drill-file/unclear-numbers.ts';
 import { checkUnfilledLines } from '../project/drill-file/placeholders.ts';
 import { readFields } from '../project/drill-file/read-fields.ts';
@@ -33,19 +35,42 @@ import { findManifests } from '../pipeline/locate/find-manifests.ts';
 import { reportProduction } from '../pipeline/verify/production/report-production.ts';
 import { describeOptionsError } from '../support/schema-issues.ts';
 
-/** The fields of a `<name>.drill.yml`. With `backup`, `seed` may be a function, and `verify` adds checks. */
-export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
-  Pick<JobFunctions, 'verify'> & { readonly seed?: BackupDrillInput['seed'] | JobFunctions['seed'] };
+/** The fields of a `<name>.drill.yml`. With `backup`, `seed` and `disaster` may be functions, `recover` replaces the recovery, and `verify` adds checks. */
+export type BackupDrillDefinition<A = NamedAftermath> = Omit<
+  BackupDrillInput,
+  'seed' | 'disaster' | 'nodes'
+> &
+  Pick<JobFunctions, 'verify'> & {
+    readonly seed?: BackupDrillInput['seed'] | JobFunctions['seed'];
+    readonly disaster?: BackupDrillInput['disaster'] | Failure<A>['disaster'];
+    /** Default: that of the named failure, or `app.restore()` after a function. */
+    readonly recover?: Failure<A>['recover'];
+    readonly nodes?: BackupDrillInput['nodes'] & Pick<Topology, 'limitedDisks'>;
+  };
 
 /**
- * Declares a drill of a stored backup, or of the job in `backup`, in `drills/<name>.drill.ts`.
+ * Declares a drill of a stored backup, or of the job in `backup`, in `drills/<name>.drill.ts`. Each failure in `disaster` is a drill.
+ * @returns the first of them
  * @throws DrillError `usage` for a field that is wrong, or a name that no compose file has
  */
-export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition): Promise<Drill> => {
+export const backupDrill = <A = NamedAftermath>({
+  seed,
+  verify,
+  disaster,
+  recover,
+  nodes,
+  ...fields
+}: BackupDrillDefinition<A>): Promise<Drill> => {
   const file = callingFile();
   const isFunction = typeof seed === 'function';
+  const { limitedDisks, ...numbers } = nodes ?? {};
   const parsed = BackupDrill.safeParse(
-    { ...fields, ...(seed && { seed: isFunction ? [] : seed }) },
+    {
+      ...fields,
+      ...(seed && { seed: isFunction ? [] : seed }),
+      ...(disaster && { disaster: typeof disaster === 'function' ? 'total-loss' : disaster }),
+      ...(nodes && { nodes: numbers }),
+    },
     { reportInput: true },
   );
   if (!parsed.success)
@@ -53,7 +78,19 @@ export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition):
       `${file}: ${describeOptionsError(parsed.error)}`,
       'Correct the options of `backupDrill()`. docs/reference/drill-file.md describes all fields.',
     );
-  if (parsed.data.backup) return declareJobDrill(file, parsed.data, { verify, ...(isFunction && { seed }) });
+  const own = {
+    verify,
+    recover,
+    limitedDisks,
+    ...(isFunction && { seed }),
+    ...(typeof disaster === 'function' && { disaster }),
+  };
+  if (parsed.data.backup) return declareJobDrill(file, parsed.data, own);
+  if (recover ?? limitedDisks)
+    throw usage(
+      `${file}: the option \`${recover ? 'recover' : 'nodes.limitedDisks'}\` works only in a drill that runs a backup job (the \`backup\` field)`,
+      'Add a backup job in `backup`, or remove the option.',
+    );
   if (verify)
     throw usage(
       `${file}: the option \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
@@ -67,7 +104,12 @@ export const loadDrillFile = async (file: string): Promise<Drill> =>
   declareBackupDrill(file, await readFields(file));
 
 /** Returns the tags of `drills/<name>.drill.yml`, also if a file that it names is missing here. @throws as `loadDrillFile` for its fields */
-export const readTags = async (file: string): Promise<readonly Tag[]> => tagsOf(await readFields(file));
+export const readTags = async (file: string): Promise<readonly Tag[]> => {
+  const written = await readFields(file);
+  return written.disaster === undefined
+    ? tagsOf(written)
+    : [...new Set([...tagsOf(written), ...DEFAULT_TAGS])];
+};
 
 export async function declareBackupDrill(file: string, written: BackupDrill): Promise<Drill> {
   if (written.backup) return declareJobDrill(file, written);

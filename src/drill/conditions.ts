@@ -59,6 +59,8 @@ export interface MachineNeeds {
 export interface Conditions {
   /** Names one of several drills of a file: `<file>.<variant>`. */
   readonly variant?: string;
+  /** @internal Selects it alone, where its own name is that of a file with several drills. */
+  readonly alias?: string;
   /** Its name in earlier runs: their history and findings are its own. */
   readonly formerly?: string;
   /** How often it is meant to run: one or several of `smoke`, `nightly` and `weekly`. Default `['nightly']`. */

@@ -68,7 +68,7 @@ function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASE
   );
 }
 
-function validate(name: string, plan: Conditions): void {
+function validate(name: string, plan: AnyPlan): void {
   const { topology, objectives, variant, tags, runsAlone } = plan;
   const hint = `Correct the definition of the drill "${name}".`;
   if (typeof topology !== 'object')
@@ -82,7 +82,9 @@ function validate(name: string, plan: Conditions): void {
       'Add `objectives` to the object that you pass to `drill()`, e.g. `objectives: { rto: minutes(5), rpo: minutes(5) }`, or `objectives: {}` for none.',
     );
   const { managers, workers } = topology;
-  if (variant !== undefined && !/^[a-z0-9-]+$/.test(variant))
+  // The failures of a backup job drill have a further part for their node or target.
+  const parts = plan.kind === 'backup-job' ? variant?.split('.') : [variant ?? []].flat();
+  if (parts?.some((part) => !/^[a-z0-9-]+$/.test(part)))
     throw usage(`\`variant\` may contain only lower-case letters, digits and "-", got "${variant}"`, hint);
   if (!isWithin(managers, 1, MOST_MANAGERS))
     throw usage(

@@ -1,8 +1,8 @@
-// The phases of a drill of a user's own backup job: seed, run the job, keep writing, destroy every node, restore, compare.
+// The phases of a drill of a user's own backup job: seed, run the job, keep writing, cause a failure, recover, compare.
 import { utcNow } from '../support/clock.ts';
 import { step } from '../support/trace.ts';
 import type { Site } from '../lab/swarm/site.ts';
-import type { JobPlan } from './job-plan.ts';
+import type { JobPlan, OnSwarm, RestoreRecorder } from './job-plan.ts';
 import type { Parts } from './parts.ts';
 import { enterPhase, recordDisaster, runChecks } from './phases.ts';
 import type { RunContext } from './runtime.ts';
@@ -16,16 +16,17 @@ const LATE_WRITES = 2;
 export async function runJobPhases(run: RunContext<JobPlan>, parts: Parts): Promise<void> {
   const { journal } = run;
   const { plan } = run.drill;
-  const { site, backup, written } = await parts.reach('lab', journal, () => runUntilDisaster(run));
-  const { swarm, restored } = await parts.reach('recovery', journal, () => restore(run, site, backup));
+  const { survivors, written } = await parts.reach('lab', journal, () => runUntilDisaster(run));
+  await parts.reach('recovery', journal, () => recover(run, survivors));
+  const { swarm } = survivors;
 
   enterPhase(run, 'first-response');
-  const { isUp, checks, surviving, coverage } = await plan.awaitAnswer(restored);
+  const { isUp, checks, surviving, coverage } = await plan.awaitAnswer(survivors);
   if (isUp) journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
 
   enterPhase(run, 'verify');
   const results = await runChecks(run, await checks());
-  journal.write({ event: 'surviving', ids: surviving(written, results) });
+  journal.write({ event: 'surviving', ids: await surviving(written, results) });
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   journal.write({ event: 'coverage', rows: coverage(results) });
   await Promise.all([recordTopology(run, swarm, 'after'), noteServiceLogs(swarm)]);
@@ -52,28 +53,32 @@ async function runUntilDisaster(run: RunContext<JobPlan>) {
   await step('collect logs', () => collectLogs(run), { harness: true });
 
   enterPhase(run, 'disaster');
-  recordDisaster(run, await run.runtime.destroyNodes(swarm));
-  return { site: swarm.site, backup, written: writer.acknowledged };
+  const written = writer.acknowledged;
+  const aftermath = await plan.cause(seeded, backup, {
+    recorder: recorderOf(run, swarm.site),
+    lastMarker: written.at(-1) ?? marker,
+  });
+  recordDisaster(run, aftermath);
+  return { survivors: aftermath.survivors, written };
 }
 
-async function restore(run: RunContext<JobPlan>, site: Site, backup: unknown) {
-  const { journal, runtime } = run;
-  const { plan } = run.drill;
+const recorderOf = ({ journal, runtime, drill }: RunContext, site: Site): RestoreRecorder => ({
+  onArtifact: (artifact) => journal.write({ event: 'artifact', artifact }),
+  startNodes: () => startNodes(runtime, site, drill.plan),
+  async pause(name, body) {
+    const began = journal.now();
+    const result = await step(name, body, { harness: true });
+    journal.write({ event: 'paused', seconds: journal.now() - began });
+    return result;
+  },
+});
+
+async function recover(run: RunContext<JobPlan>, survivors: OnSwarm): Promise<void> {
   enterPhase(run, 'restore');
-  const swarm = await startNodes(runtime, site, plan);
   try {
-    const restored = await plan.restore(swarm, backup, {
-      onArtifact: (artifact) => journal.write({ event: 'artifact', artifact }),
-      async pause(name, body) {
-        const began = journal.now();
-        const result = await step(name, body, { harness: true });
-        journal.write({ event: 'paused', seconds: journal.now() - began });
-        return result;
-      },
-    });
-    return { swarm, restored };
+    await run.drill.plan.recover(survivors);
   } catch (error) {
-    await noteServiceLogs(swarm);
+    await noteServiceLogs(survivors.swarm);
     throw error;
   }
 }

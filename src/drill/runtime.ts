@@ -2,7 +2,6 @@
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { EngineVersion } from '../lab/lab.ts';
 import type { Check } from '../model/check.ts';
-import type { Aftermath } from '../model/disaster.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { Scope } from '../support/scope.ts';
 import type { AddressPool } from '../lab/swarm/membership.ts';
@@ -30,8 +29,6 @@ export interface Runtime {
   startSwarm(site: Site, topology: Topology, addressPool: AddressPool | undefined): Promise<Swarm>;
   /** Starts one node that is in no swarm. */
   startMachine(site: Site): Promise<Swarm>;
-  /** Destroys every node with its disk. */
-  destroyNodes(swarm: Swarm): Promise<Aftermath<void>>;
   /** Opens a vault that shares nothing with the site. */
   openVault(
     site: Site,

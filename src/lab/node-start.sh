@@ -45,6 +45,14 @@ for part in swarm all; do
   }
 done
 
+# The directories of databases that database-folders.ts has put on the disk.
+if [ -f /var/lib/docker/folders/.mounted ]; then
+  while IFS= read -r top; do
+    mkdir -p "$top"
+    mount --bind "/var/lib/docker/folders$top" "$top"
+  done </var/lib/docker/folders/.mounted
+fi
+
 # As on a host with systemd: an engine refuses a mount with `rslave` or `rshared` of a folder that is not shared.
 mount --make-rshared / || true
 

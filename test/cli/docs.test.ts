@@ -105,9 +105,9 @@ test('the calls in the tables of the reference compile', { timeout: 120_000 }, (
   expect(names.length).toBeGreaterThan(40);
 });
 
-test('the first drill of the tutorial is one that runs every night', () => {
+test('the shop of the tutorial is a drill that runs every night', () => {
   const page = read('docs/writing-drills.md');
-  const [first] = snippetsOf(page);
+  const first = snippetsOf(page).find(({ path }) => path === 'drills/shop.drill.ts');
   const [, nightly] = read('drills/shop.drill.ts').split(/^\/\/.*\n/);
   expect(first).toEqual({
     path: 'drills/shop.drill.ts',

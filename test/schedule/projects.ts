@@ -144,6 +144,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   'restore-more': { when: ['wednesday', 'thursday', 'friday'], files: ['restore/more/*'], workers: 1 },
   // Four real backup jobs, as they are and with each kind of gap.
   'backup-jobs-real': { when: 'tuesday', files: ['backup-jobs/real/*'], workers: 1 },
+  // Each failure of `disaster`: on the example, with a mistake that turns it red, and twice with the four real jobs.
+  failures: { when: ['monday', 'friday', 'sunday'], files: ['failures/*'], workers: 1, limit: 3600 },
   // What else can be wrong with the shop's backup, a drill for each.
   'own-backup-more': { when: 'friday', files: ['own-backup/more/**/*'], workers: 1 },
   // Dumps and archives with options that a seed draws; each must be restored as with its own tool.

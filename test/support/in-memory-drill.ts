@@ -30,7 +30,6 @@ export const runtime: Runtime = {
   openSite: async () => site,
   startSwarm: async () => swarm,
   startMachine: async () => swarm,
-  destroyNodes: async () => ({ proof: [], survivors: undefined }),
   openVault: async () => ({}) as unknown as Vault,
   vaultChecks: async () => [],
   leftovers: async () => ({}),

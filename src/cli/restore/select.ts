@@ -28,16 +28,16 @@ export async function selectToRestore(
   const drills = await selectDrills(names);
   const mistake = drills.find((drill) => drill.mistake)?.mistake;
   if (mistake) throw mistake;
-  if (!all && drills.length > names.length)
-    throw usage(
-      `${names.length > 1 ? 'at least one of the drill files' : 'the drill file'} ${quoteNames(names)} declares several drills`,
-      `Pass the full name of the drill to restore. The drills are called ${quoteNames(drills.map(({ name }) => name))}.`,
-    );
   const job = drills.find(({ plan }) => plan.kind === 'backup-job');
   if (!all && job)
     throw usage(
       `the drill "${job.name}" ${TESTS_JOB}`,
       'Name a drill that restores a stored backup, which is a drill without the `backup` field. To write such a drill, run `swarm-drill init`.',
+    );
+  if (!all && drills.length > names.length)
+    throw usage(
+      `${names.length > 1 ? 'at least one of the drill files' : 'the drill file'} ${quoteNames(names)} declares several drills`,
+      `Pass the full name of the drill to restore. The drills are called ${quoteNames(drills.map(({ name }) => name))}.`,
     );
   if (!all) return drills;
 

@@ -44,20 +44,20 @@ for db in redis.call('INFO', 'keyspace'):gmatch('db(%d+):') do
 end
 return lines`;
 
-const COMMAND = [
+/** The server's own client, which the words of a command follow. */
+export const CLIENT = [
   'sh',
   '-c',
   `set -- -p "$REDIS_SERVER_PORT" "$@"; ${execProgram('cli')}`,
   'sh',
   '--raw',
-  '-x',
 ];
 const LOADING = 'still-loading';
 
 export const readKeys: NonNullable<Database['readKeys']> = ({ swarm, service }, login, leaveOut) => {
   const read = async (): Promise<KeyDigests> => {
     const options = { env: asSettings(login), input: JSON.stringify(leaveOut) };
-    const printed = await swarm.execInTask(service, [...COMMAND, 'EVAL', SCRIPT, '0'], options);
+    const printed = await swarm.execInTask(service, [...CLIENT, '-x', 'EVAL', SCRIPT, '0'], options);
     const [first = '', ...lines] = printed.trimEnd().split('\n');
     if (first === 'keys') return new Map(lines.map((line) => line.split(' ') as [string, string]));
     // The rest of an error may quote a key.

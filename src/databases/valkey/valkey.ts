@@ -6,6 +6,7 @@ import { called, type FindBackups, foldersWith } from '../find-backups.ts';
 import { fileNamesIn, loadAof, loadRdb, modulesIn } from './load-rdb.ts';
 import type { Count, Database } from '../database.ts';
 import { readKeys } from './read-keys.ts';
+import { save } from './save.ts';
 import { signInToRedis } from './sign-in.ts';
 import { appendOnlyIn } from './server.ts';
 
@@ -77,6 +78,7 @@ const OF_BOTH = {
   login: signInToRedis,
   count: COUNT_KEYS,
   readKeys,
+  save,
 } satisfies Partial<Database>;
 
 const patternField = textField.describe('pattern of the RDB file, or of the AOF');

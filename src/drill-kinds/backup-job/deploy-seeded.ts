@@ -12,10 +12,10 @@ import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
 import { putFoldersOnDisk } from '../../pipeline/deploy/database-folders.ts';
 import { deploymentOf } from '../../pipeline/deploy/deployment.ts';
-import { readExternalValues } from '../../pipeline/deploy/externals.ts';
+import { readExternalValues, type ReadValue } from '../../pipeline/deploy/externals.ts';
 import { awaitServers, ON_EMPTY_VOLUMES } from '../../pipeline/deploy/running.ts';
 import { servicesToStart, type Session } from '../../pipeline/deploy/session.ts';
-import { addedVolumes, type Target } from '../../project/drill-file/targets.ts';
+import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { awaitHealthchecks } from '../../pipeline/deploy/healthchecks.ts';
 import { type DataSet, findDataSet } from '../../pipeline/verify/baseline/job/data-set.ts';
 import type { JobDrill } from './read-job.ts';
@@ -27,6 +27,8 @@ export interface Seeded {
   readonly session: Session;
   readonly storage: OpenStorage;
   readonly data: DataSet;
+  /** The values of external secrets and configs. */
+  readonly externals: readonly ReadValue[];
   /** A private directory of this machine, for the copy of the backup. */
   readonly directory: string;
   /** Whether a service or a port has started on empty volumes. */
@@ -48,28 +50,20 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });
   const session = { ...plain, reach: storage.reach };
-  const started = await step('start the stack', () => start(drill, session)).catch(
+  const { started, externals } = await step('start the stack', () => start(drill, session)).catch(
     asMistake(NOT_STARTED, START_HINT),
   );
   await drill.seed(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
-  const data = await step('list the volumes and databases', () =>
-    findDataSet(session, { targets: dataTargets(drill), storagePaths: storagePathsOf(drill) }),
-  );
+  const data = await step('list the volumes and databases', () => findDataSet(session, drill.declarations));
   const canStart = (key: string): Before => (started.has(key) ? 'works' : 'fails');
-  return { session, storage, data, directory: folder.path, canStart };
+  return { session, storage, data, externals, directory: folder.path, canStart };
 }
 
-/** Returns the mounts and subdirectories that hold the backup, with the full names of volumes. */
-const storagePathsOf = ({ storage }: JobDrill): string[] => [
-  ...storage.paths.filter((path) => path.startsWith('/')),
-  ...storage.stores.flatMap(({ location }) => {
-    if (location.kind === 'volume') return location.volume + location.path.replace(/\/$/, '');
-    return location.kind === 'path' ? location.path : [];
-  }),
-];
-
-/** @returns the keys of the services that run, and of their open ports */
-async function start({ read: { drill, base } }: JobDrill, session: Session): Promise<Set<string>> {
+/** `started` has the keys of the services that run, and of their open ports. */
+async function start(
+  { read: { drill, base } }: JobDrill,
+  session: Session,
+): Promise<Pick<Seeded, 'externals'> & { readonly started: ReadonlySet<string> }> {
   const { swarm, stacks, nodes } = session;
   for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
   const deployment = deploymentOf(session);
@@ -85,7 +79,8 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
   if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, withScaleHint(START_HINT));
   await awaitServers(swarm, servicesToStart(session).filter(runsSql), ON_EMPTY_VOLUMES);
   await awaitHealthchecks(session);
-  return new Set(services.flatMap(({ seen }) => seen).flatMap(({ key, trouble }) => (trouble ? [] : key)));
+  const keys = services.flatMap(({ seen }) => seen).flatMap(({ key, trouble }) => (trouble ? [] : key));
+  return { started: new Set(keys), externals };
 }
 
 const NOT_STARTED = 'the stack does not start on empty volumes';
@@ -106,11 +101,3 @@ const asMistake =
       blame: 'usage',
     });
   };
-
-/** With a runbook, the targets only place the backup, and omit what is declared `empty` or `project`. */
-function dataTargets({ read: { drill, targets } }: JobDrill): readonly Target[] {
-  if (!drill.runbook) return targets;
-  return Object.entries(drill.restore)
-    .filter(([, entry]) => 'empty' in entry || 'project' in entry)
-    .map(([name]) => ({ kind: 'empty', name, reason: '', services: [] }));
-}

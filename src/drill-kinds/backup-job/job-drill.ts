@@ -1,7 +1,13 @@
-// A drill of the team's own backup job, as a plan for the runner: what happens, in this order, and which file does it.
+// The drills of the team's own backup job, one for each failure, as plans for the runner: what happens, in this order, and which file does it.
 import { declare } from '../../drill/drill.ts';
 import type { JobPlan } from '../../drill/job-plan.ts';
-import type { CheckedNeed } from '../../drill/conditions.ts';
+import type { CheckedNeed, Conditions } from '../../drill/conditions.ts';
+import { toDrillFile } from '../../drill/file-name.ts';
+import { DEFAULT_TAGS } from '../../drill/tags.ts';
+import type { Topology } from '../../lab/swarm/name-nodes.ts';
+import type { SkippedFailure } from '../../model/failure.ts';
+import { UNSYNCED_WRITES } from '../../pipeline/verify/baseline/job/wording.ts';
+import { once } from '../../support/once.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { pointToJobOutput } from '../../model/job-output.ts';
 import { describeConditions } from '../stored-backup/conditions.ts';
@@ -19,41 +25,76 @@ import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 import { writeMarker } from '../../pipeline/verify/baseline/job/markers.ts';
 import { deploySeeded, type Seeded } from './deploy-seeded.ts';
 import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
-import { type RestoredJob, restoreJob } from './restore-job.ts';
+import { finishRecovery } from './recovery/finish.ts';
+import { type OwnFailure, type PlannedFailure, selectFailures } from './select-failures.ts';
+import { strike, type Struck } from './strike.ts';
 import { copyIn, takeBackup, type TakenBackup } from './take-backup.ts';
 import { type Verify, verifyJob } from './verify-job.ts';
 
 /** What only a drill in TypeScript can have. */
-export interface JobFunctions {
+export interface JobFunctions extends OwnFailure {
   /** Loads the fixtures into the running application. */
   readonly seed?: ((app: RunningApp) => Promise<unknown>) | undefined;
   readonly verify?: Verify | undefined;
+  readonly limitedDisks?: Topology['limitedDisks'] | undefined;
 }
 
-/** @throws DrillError `usage` */
+/** @returns the first of the file's drills @throws DrillError `usage` */
 export async function declareJobDrill(
   file: string,
   written: BackupDrill,
-  { seed, verify }: JobFunctions = {},
+  own: JobFunctions = {},
 ): Promise<Drill> {
+  const { seed } = own;
   const drill = {
     ...(await readJobDrill(file, written)),
     ...(seed && { seed: async (session: Session) => seed(new RunningApp(session)) }),
   };
+  const { failures, skipped } = selectFailures(drill, own);
+  const needs = once(() => checkJobNeeds(drill));
+  const names = drill.read.stacks.map(({ name }) => name).join(', ');
+  const [first] = failures.map((failure, index) => {
+    const { name, label, variant, isCrash } = failure;
+    const plan = {
+      ...planOf(drill, failure, own),
+      ...nameAndTag(file, written, failure, failures.length),
+      scope: scopeOf(written),
+      ...(written.disaster !== undefined && {
+        disaster: {
+          name,
+          ...(isCrash && { notTested: UNSYNCED_WRITES }),
+          ...(skipped.length > 0 && { skipped }),
+        },
+      }),
+      check: async () => [...(await needs()), ...(index === 0 ? skipped.map(toNotice) : [])],
+    };
+    const usual =
+      name === 'total-loss' ? `does the backup job of ${names} save all its data?` : `${names}: ${label}`;
+    const title = variant === undefined ? written.title : written.title && `${written.title}: ${label}`;
+    return declare(title ?? usual, file, plan);
+  });
+  return first as Drill;
+}
+
+function planOf(
+  drill: JobDrill,
+  failure: PlannedFailure,
+  { verify, limitedDisks }: JobFunctions,
+): JobPlan<Seeded, TakenBackup, Struck> {
   const { read, storage, job } = drill;
   const conditions = describeConditions(read);
   let copy = NOWHERE;
-  const plan: JobPlan<Seeded, TakenBackup, RestoredJob> = {
+  return {
     kind: 'backup-job',
     ...conditions,
-    failure: 'loss of every node after the backup job',
+    failure: failure.label,
+    topology: { ...conditions.topology, ...(limitedDisks && { limitedDisks }) },
+    objectives: { ...conditions.objectives, ...failure.objectives },
     images: [...new Set([...job.images, ...conditions.images, ...orchestratorOf(read).images])],
-    scope: scopeOf(written),
     inOwnWords: (message) => pointToJobOutput(conditions.inOwnWords(storage.reword(message, copy))),
 
     // Before any node starts.
     ofMachine: async () => storage.machineNeeds(await findMachineNeeds(read.drill, read.base, read.stacks)),
-    check: () => checkJobNeeds(drill),
 
     deploy: (swarm, scope) => deploySeeded(drill, swarm, scope),
     write: ({ session, data }, id) => writeMarker(session, data, id),
@@ -62,13 +103,38 @@ export async function declareJobDrill(
       return takeBackup(drill, seeded, marker);
     },
 
-    // On new nodes.
-    restore: restoreJob,
-    awaitAnswer: (restored) => verifyJob(read, restored, verify),
+    cause: (seeded, backup, context) => strike(failure, { drill, seeded, backup, ...context }),
+    async recover({ app, aftermath, recovery }) {
+      await failure.failure.recover(app, aftermath);
+      await finishRecovery(recovery);
+    },
+    awaitAnswer: (struck) => verifyJob(read, struck, verify),
   };
-  const names = read.stacks.map(({ name }) => name).join(', ');
-  return declare(written.title ?? `does the backup job of ${names} save all its data?`, file, plan);
 }
+
+/** The drill that is named like its file has the file's tags and history. @param drills how many the file has */
+function nameAndTag(
+  file: string,
+  { formerly, tags }: BackupDrill,
+  { name, variant }: PlannedFailure,
+  drills: number,
+): Partial<Conditions> {
+  if (variant !== undefined)
+    return {
+      variant,
+      tags: DEFAULT_TAGS,
+      ...(formerly !== undefined && { formerly: `${formerly}.${variant}` }),
+    };
+  if (name !== 'total-loss') return { tags: tags ?? DEFAULT_TAGS };
+  return drills > 1 ? { alias: `${toDrillFile(file).name}.${name}` } : {};
+}
+
+const toNotice = ({ name, reason, line }: SkippedFailure): CheckedNeed => ({
+  subject: `disaster ${name}`,
+  state: 'ok',
+  detail: `left out, because ${reason}${line === undefined ? '' : `. To test it, set \`${line}\``}`,
+  isNotice: true,
+});
 
 async function checkJobNeeds({ read }: JobDrill): Promise<CheckedNeed[]> {
   const { drill, stacks, base, file } = read;

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { usage } from '../../support/errors.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
-import { isInParts } from '../../project/drill-file/targets.ts';
+import { isInParts, type Target } from '../../project/drill-file/targets.ts';
 import { usersOf } from '../../project/mounts/lookup.ts';
 import { isWithin, type ProjectPath } from '../../project/mounts/project.ts';
 import { readDrill, type ReadDrill } from '../stored-backup/read-drill.ts';
@@ -11,6 +11,8 @@ import { findMounted } from '../../pipeline/deploy/mounted.ts';
 import { planJob, type PlannedJob } from '../../pipeline/backup/job/run-job.ts';
 import { planSeed, type Seed } from '../../pipeline/seed/seed.ts';
 import { planStorage, type StoragePlan } from '../../pipeline/backup/storage/plan-storage.ts';
+import { type Declarations, listDataMounts } from '../../pipeline/verify/baseline/stack/data-mounts.ts';
+import { findLayout, type Layout } from './layout.ts';
 
 export interface JobDrill {
   /** Its `from` fields lead nowhere until the job has run. */
@@ -20,6 +22,9 @@ export interface JobDrill {
   readonly seed: Seed;
   /** The mounted files that the nodes get from the working tree. */
   readonly ofProject: readonly ProjectPath[];
+  /** What `listDataMounts` needs to know of the drill. */
+  readonly declarations: Declarations;
+  readonly layout: Layout;
 }
 
 /** No file can exist below it. */
@@ -38,12 +43,17 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
       `restore.${inParts.name}: \`part\` can't be used in a drill with \`backup\`, which restores and compares every file`,
       'Remove `part`.',
     );
+  const ofProject = await findProjectFiles(read, storage);
+  const declarations = { targets: dataTargets(read), storagePaths: storagePathsOf(storage) };
+  const mounts = listDataMounts({ ...read, ofProject }, declarations);
   return {
     read,
     storage,
     job: await planJob(written, stacks, base),
     seed: planSeed(written.seed ?? [], read, base),
-    ofProject: await findProjectFiles(read, storage),
+    ofProject,
+    declarations,
+    layout: findLayout(read, Object.keys(written.restore), mounts),
   };
 }
 
@@ -59,4 +69,21 @@ async function findProjectFiles(read: ReadDrill, storage: StoragePlan): Promise<
     .map((path) => [path, { empty: 'the job writes here' }] as const);
   const found = await findMounted(read, Object.fromEntries([...declared, ...ofBackups]), 'restore');
   return storage.withoutStorage(found);
+}
+
+/** Returns the mounts and subdirectories that hold the backup, with the full names of volumes. */
+const storagePathsOf = (storage: StoragePlan): string[] => [
+  ...storage.paths.filter((path) => path.startsWith('/')),
+  ...storage.stores.flatMap(({ location }) => {
+    if (location.kind === 'volume') return location.volume + location.path.replace(/\/$/, '');
+    return location.kind === 'path' ? location.path : [];
+  }),
+];
+
+/** With a runbook, the targets only place the backup, and omit what is declared `empty` or `project`. */
+function dataTargets({ drill, targets }: ReadDrill): readonly Target[] {
+  if (!drill.runbook) return targets;
+  return Object.entries(drill.restore)
+    .filter(([, entry]) => 'empty' in entry || 'project' in entry)
+    .map(([name]) => ({ kind: 'empty', name, reason: '', services: [] }));
 }

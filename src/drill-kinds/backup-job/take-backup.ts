@@ -9,6 +9,10 @@ import { type ReadDrill, withSources } from '../stored-backup/read-drill.ts';
 import { type FoundBackup, restorerOf } from '../stored-backup/restorer.ts';
 import type { BucketNote } from '../../pipeline/restore/runbook/servers/bucket-notes.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
+import type { JobPlace } from '../../pipeline/verify/baseline/job/checks.ts';
+import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
+import { findService } from '../../project/mounts/lookup.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { type Dropped, findDropped } from './dropped.ts';
 import type { JobDrill } from './read-job.ts';
@@ -21,6 +25,7 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
   readonly read: ReadDrill;
   readonly found: FoundBackup;
   readonly dropped: Dropped;
+  readonly jobPlaces: readonly JobPlace[];
   readonly marker: string;
   readonly before: Snapshot;
   readonly after: Snapshot;
@@ -62,7 +67,32 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   const dropped = findDropped(found.stored, (source) =>
     swarm.nodes.every((node) => swarm.localDirectory(node, source) !== undefined),
   );
-  return { read, found, dropped, data, directory, canStart, marker, before, after };
+  return {
+    read,
+    found,
+    dropped,
+    jobPlaces: await findJobPlaces(drill, session),
+    data,
+    directory,
+    canStart,
+    marker,
+    before,
+    after,
+  };
+}
+
+/** A service without a container is started for the job, on the node of its data. */
+async function findJobPlaces({ read: { drill, stacks } }: JobDrill, session: Session): Promise<JobPlace[]> {
+  const places = [drill.backup ?? []].flat().map(async (one): Promise<JobPlace[]> => {
+    if (!('in' in one)) return [{ node: homeOf(session, []).name }];
+    const service = findService(one.in, stacks, 'backup.in');
+    const nodes = (await inspectContainers(session, [service])).map(({ node }) => node);
+    return (nodes.length > 0 ? nodes : [homeOf(session, [service.fullName])]).map(({ name }) => ({
+      node: name,
+      service,
+    }));
+  });
+  return (await Promise.all(places)).flat();
 }
 
 async function reportNotes({ storage }: Seeded): Promise<BucketNote[]> {

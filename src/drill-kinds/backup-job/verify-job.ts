@@ -1,4 +1,4 @@
-// Waits for the restored application of a backup job drill, and lists its checks: the comparison first, the team's own tests last.
+// Waits for the recovered application of a backup job drill, and lists its checks: the comparison first, the team's own tests last.
 import type { Answered } from '../../drill/job-plan.ts';
 import { readChecks } from '../../drill/read-checks.ts';
 import type { Check } from '../../model/check.ts';
@@ -10,57 +10,81 @@ import { askRestored } from '../../pipeline/verify/expect/ask-restored.ts';
 import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
 import type { ReadDrill } from '../stored-backup/read-drill.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
-import { baselineChecks, survivingMarkers } from '../../pipeline/verify/baseline/job/checks.ts';
-import type { RestoredJob } from './restore-job.ts';
-import { withoutSidecars } from '../../pipeline/deploy/session.ts';
+import { survivingMarkers } from '../../pipeline/verify/baseline/job/checks.ts';
+import { runsSql } from '../../databases/recognise.ts';
+import { patientLimit } from '../../drill/rto.ts';
+import { awaitServers, inRecovery } from '../../pipeline/deploy/running.ts';
+import { newRestored, type RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
+import { once } from '../../support/once.ts';
+import { compareRecovered } from './compare-recovered.ts';
+import type { Recovery } from './recovery/recovery.ts';
+import type { Struck } from './strike.ts';
+import { servicesToStart, withoutSidecars } from '../../pipeline/deploy/session.ts';
 import { awaitApplication } from './services.ts';
 
-/** Returns further checks of the restored application. They run after the comparison with the baseline. */
+/** Returns further checks of the recovered application. They run after the comparison with the baseline. */
 export type Verify = (app: RunningApp) => readonly Check[] | Promise<readonly Check[]>;
 
 /** @param read as it is now: a watched drill may have new expectations */
 export async function verifyJob(
   read: ReadDrill,
-  { backup, stacks, snapshot }: RestoredJob,
+  struck: Struck,
   verify: Verify = () => [],
 ): Promise<Answered> {
-  const { session, startedAt, found } = stacks;
+  const { backup, whole } = struck.recovery;
+  const stacks = { ...(whole?.stacks ?? partlyRestored(struck.recovery)), canStart: backup.canStart };
+  const { session, startedAt } = stacks;
   const { drill } = read;
   const isByRunbook = stacks.runbook !== undefined;
-  const questions = questionsOf(read, stacks.asked, found.stored);
+  const questions = questionsOf(read, stacks.asked, backup.found.stored);
+  // An expectation may be answered by a service that the failure has not touched.
   const [answers, services] = await Promise.all([
     askRestored(session, questions, { rto: drill.rto, startedAt, isByRunbook }),
-    questions.length > 0
+    whole && questions.length > 0
       ? []
       : step('wait for the application', () => awaitApplication(session, backup.canStart)),
   ]);
+  const isRunning = services.flatMap(listTrouble).length === 0;
+  if (!whole && isRunning)
+    await awaitServers(session.swarm, servicesToStart(session).filter(runsSql), inRecovery(patientLimit()));
   const restored = { ...stacks, drill, questions, answers };
   const context = { runner: 'job', drillFile: read.file, reports: undefined } as const;
   const ofTable = selectChecks({ ...restored, session: withoutSidecars(session) }, context);
-  const compared = baselineChecks({
-    ...backup,
-    restored: snapshot,
-    hasStarted: isByRunbook,
-    loses: drill.loses,
-  });
+  const compared = once(() => compareRecovered(struck, drill.loses));
   // These name the cause of a difference: a failed line, or an archive with an extra top directory.
   const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
   const isSuite = ({ kind }: Check): boolean => kind === 'own-tests';
   return {
-    isUp: services.flatMap(listTrouble).length === 0 && answers.every(({ reply }) => reply.holds),
+    isUp: isRunning && answers.every(({ reply }) => reply.holds),
     checks: async () => [
       ...ofTable.filter(isCause),
-      ...compared,
+      ...(await compared()).checks,
       ...ofTable.filter((check) => !isCause(check) && !isSuite(check)),
       ...readChecks(await verify(new RunningApp(session))),
       ...ofTable.filter(isSuite),
     ],
-    surviving(ids, results) {
-      const found = survivingMarkers(snapshot, ids);
+    async surviving(ids, results) {
+      const found = survivingMarkers((await compared()).snapshot, ids);
       const hasLoss = results.some(({ kind, result }) => result === 'fail' && kind?.startsWith('baseline-'));
-      // A job that saves only the subdirectories with data skips the marker, and loses nothing.
-      return hasLoss ? found : [...new Set([backup.marker, ...found])];
+      if (hasLoss) return found;
+      // A job that saves only the subdirectories with data skips the marker, and a server without SQL has none.
+      if (whole) return [...new Set([backup.marker, ...found])];
+      return stacks.found.stored.length > 0 ? [backup.marker] : ids;
     },
     coverage: (results) => coverageOfStack(restored, results),
   };
+}
+
+/** Returns what the table of checks has to know of a recovery that has restored some targets, or none. */
+function partlyRestored({ session, backup: { read, found }, groups }: Recovery): RestoredStacks {
+  const entries = new Map(groups.flatMap(({ data }) => [...data.entries]));
+  return newRestored({
+    session,
+    drill: read.drill,
+    targets: read.targets,
+    found: { ...found, stored: found.stored.filter(({ target }) => entries.has(target.name)) },
+    data: { entries, differences: [] },
+    seconds: 0,
+    isPartial: true,
+  });
 }

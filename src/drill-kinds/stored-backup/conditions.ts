@@ -8,7 +8,7 @@ import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { helpersOf } from '../../project/drill-file/targets.ts';
 import type { ReadDrill } from './read-drill.ts';
 
-export const objectivesOf = ({ rto, rpo }: BackupDrill): Conditions['objectives'] => ({
+export const objectivesOf = ({ rto, rpo }: Pick<BackupDrill, 'rto' | 'rpo'>): Conditions['objectives'] => ({
   ...(rto && { rto }),
   ...(rpo && { rpo }),
 });

@@ -2,13 +2,17 @@
 import { isDataDirectory } from '../../databases/recognise.ts';
 import { homeOf, servicesOf, type Session } from './session.ts';
 
-/** Mounts a folder of the node's disk as far above each path as nothing is there yet: a runbook may remove or rename the folder itself. */
+/**
+ * Mounts a folder of the node's disk as far above each path as nothing is there yet: a runbook may remove or rename the folder itself.
+ * node-start.sh mounts them again after a restart.
+ */
 const ON_DISK = String.raw`for path; do
   top=$path
   while above=${'${top%/*}'}; [ -n "$above" ] && [ -z "$(find "$above" -mindepth 1 -maxdepth 1 2>/dev/null)" ]; do top=$above; done
   [ ! -e "$path" ] && ! grep -qF " $top " /proc/self/mountinfo || continue
   mkdir -p "$top" "/var/lib/docker/folders$top"
   mount --bind "/var/lib/docker/folders$top" "$top"
+  echo "$top" >>/var/lib/docker/folders/.mounted
 done`;
 
 /** Comes before anything is written there. */

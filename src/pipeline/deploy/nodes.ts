@@ -101,6 +101,18 @@ export function planNodes(
   return { topology, nodes, homes, dropped };
 }
 
+/** Returns the nodes that meet the constraints of the service; undefined if one of them is about production's own nodes. */
+export function allowedNodes({ constraints }: ServiceFacts, { nodes }: NodePlan): string[] | undefined {
+  const rules = constraints.map(parse);
+  if (rules.some(({ field }) => OF_PRODUCTION.test(field))) return undefined;
+  const meets = ({ role, labels }: PlannedNode, { field, operator, value }: Constraint): boolean => {
+    if (field === 'node.role') return value === role;
+    const isEqual = labels[field.replace(LABEL, '')]?.toLowerCase() === value.toLowerCase();
+    return !LABEL.test(field) || isEqual === (operator === '==');
+  };
+  return nodes.filter((node) => rules.every((rule) => meets(node, rule))).map(({ name }) => name);
+}
+
 const emptyNodes = ({ managers, workers }: Topology): Constraint[][] =>
   Array.from({ length: managers + workers }, (_, index) => [roleOf(index < managers ? 'manager' : 'worker')]);
 

@@ -10,6 +10,8 @@ export interface Reach {
   /** Path on the node by path in the container. */
   readonly files: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
+  /** The contents of those files, by their paths on the node. */
+  readonly texts?: Readonly<Record<string, string>>;
   /** The lab's own certificate authority, if a server has TLS. */
   readonly certificate?: string;
 }

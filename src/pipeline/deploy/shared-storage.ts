@@ -1,5 +1,22 @@
 // Finds the services that may share data across nodes in production, as over NFS. All storage in the lab is local, so they need one node.
-import type { StackFacts } from '../../project/compose/facts.ts';
+import type { ObjectFacts, StackFacts } from '../../project/compose/facts.ts';
+
+const isLocal = ({ isExternal, driver = 'local', driverOptions }: ObjectFacts): boolean =>
+  !isExternal && driver === 'local' && driverOptions['device'] === undefined;
+
+const volumesNamed = (stacks: readonly StackFacts[], source: string): ObjectFacts[] =>
+  stacks.flatMap(({ volumes }) => volumes.filter(({ fullName }) => fullName === source));
+
+/** Whether the files say that each node has its own. @param source the full name of a volume */
+export const isLocalVolume = (stacks: readonly StackFacts[], source: string): boolean =>
+  volumesNamed(stacks, source).some(isLocal);
+
+/** Production has one copy of such a volume. Only the lab has one on each node. */
+export const isNetworkVolume = (stacks: readonly StackFacts[], source: string): boolean =>
+  volumesNamed(stacks, source).some(
+    ({ driver = 'local', driverOptions }) =>
+      driver !== 'local' || /:|^\/\//.test(driverOptions['device'] ?? ''),
+  );
 
 /** Returns their full names. Any bind mount, external volume or volume with a driver counts, if two services mount it and one may write. */
 export function findStorageSharers(stacks: readonly StackFacts[]): Set<string> {
@@ -8,10 +25,7 @@ export function findStorageSharers(stacks: readonly StackFacts[]): Set<string> {
       mounts.flatMap(({ kind, source, readOnly }) => {
         if (kind === 'bind') return source.endsWith('.sock') ? [] : { service, source, readOnly };
         const volume = volumes.find(({ name }) => name === source);
-        if (!volume) return [];
-        const { fullName, isExternal, driver = 'local', driverOptions } = volume;
-        const isLocal = !isExternal && driver === 'local' && driverOptions['device'] === undefined;
-        return isLocal ? [] : { service, source: fullName, readOnly };
+        return !volume || isLocal(volume) ? [] : { service, source: volume.fullName, readOnly };
       }),
     ),
   );

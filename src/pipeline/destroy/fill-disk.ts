@@ -69,7 +69,7 @@ function run(node: Node, part: keyof typeof PLACES, script: string, bytes = 0): 
     if (!(cause instanceof DrillError && cause.output?.includes('NOT-LIMITED'))) throw cause;
     throw usage(
       `fillDisk: the directory ${PLACES[part]} of ${node.name} is not on a disk of limited size, so filling it would fill the disk of your machine`,
-      `To give this directory a 200 MB disk of its own, add this option to the drill's \`topology\`: \`limitedDisks: { '${node.name}': { part: '${part}', bytes: 200e6 } }\``,
+      `To give this directory a 200 MB disk of its own, add this option to the drill's \`topology\` (in \`backupDrill\`, to \`nodes\`): \`limitedDisks: { '${node.name}': { part: '${part}', bytes: 200e6 } }\``,
     );
   });
 }

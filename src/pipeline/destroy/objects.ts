@@ -2,6 +2,7 @@
 import type { Engine } from '../../lab/engine/engine.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import type { Aftermath } from '../../model/disaster.ts';
+import { minutes } from '../../support/clock.ts';
 import { reasonOf, usage } from '../../support/errors.ts';
 import { STACK_LABEL } from '../../lab/swarm/service/service-spec.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
@@ -41,6 +42,8 @@ export async function removeStack(swarm: Swarm, stack: string): Promise<Aftermat
     name: `remove the stack ${stack}`,
     survivors: swarm,
     witnesses,
+    // A task that ignores SIGTERM is killed only after its grace period.
+    limit: minutes(2),
     cause: async () => (await swarm.manager()).exec(['docker', 'stack', 'rm', stack]),
   });
 }

@@ -1,7 +1,12 @@
 // Messages with the names of the compose files: `db`, not `shop_db`.
+import { relative } from 'node:path';
 import type { Check } from '../../model/check.ts';
 import { rewordObservation } from '../../model/observation.ts';
-import type { StackFacts } from './facts.ts';
+import type { Position, StackFacts } from './facts.ts';
+
+/** Returns e.g. `deploy/shop.yml, line 12`. */
+export const describePosition = ({ file, line }: Position): string =>
+  `${relative(process.cwd(), file)}, line ${line}`;
 
 /** What something of a stack is called in its compose file, and in the swarm. */
 interface Named {

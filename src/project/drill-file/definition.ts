@@ -7,6 +7,7 @@ import { StoreSource } from '../../sources/kinds.ts';
 import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
 import { command, Duration, Packages, Placed, text, texts, typed, ValueOrLiteral } from './field-types.ts';
+import { Disasters } from './failure-fields.ts';
 import { BackupJob, OwnTests, SeedStep } from './job-fields.ts';
 import { Headers } from './headers.ts';
 import { composeFilesOf, isInBackup } from './in-backup.ts';
@@ -258,6 +259,9 @@ const Fields = z.strictObject({
   backup: BackupJob.optional().describe(
     'your backup job: the drill runs it in the lab, and restores that backup instead of a stored one',
   ),
+  disaster: Disasters.optional().describe(
+    'with `backup`: a failure, a list of failures, or `all` for those that apply. Each is a drill of its own. Default: `total-loss`',
+  ),
   from: Source.optional().describe(
     'where the backups are; with `backup`, where the job writes inside the lab',
   ),
@@ -303,7 +307,10 @@ const Fields = z.strictObject({
     .optional(),
 });
 export const BackupDrill = Fields.superRefine(
-  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest, loses }, context) => {
+  (
+    { stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest, loses, disaster },
+    context,
+  ) => {
     const refuse = (field: string, message: string): void =>
       context.addIssue({ code: 'custom', path: [field], message, input: {} });
     if (stack === undefined && compose === undefined && runbook === undefined)
@@ -312,6 +319,11 @@ export const BackupDrill = Fields.superRefine(
       refuse('compose', 'expected either `stack` or `compose`');
     if (seed !== undefined && backup === undefined)
       refuse('seed', 'expected a job in `backup`: a stored backup contains no fixtures');
+    if (disaster !== undefined && backup === undefined)
+      refuse(
+        'disaster',
+        'expected a job in `backup`: a drill of a stored backup always starts on empty nodes',
+      );
     if (loses !== undefined && backup === undefined)
       refuse('loses', 'expected a job in `backup`: a stored backup is not compared with fixtures');
     if (backup !== undefined && stack === undefined && compose === undefined)

@@ -59,7 +59,13 @@ async function run(
   const drill = (await loadDrills({ name, file })).find((one) => one.name === name);
   if (!drill) throw new DrillError(`${file} declares no drill "${name}" any more`, { code: 'no-drill' });
   const runtime = createRuntime({ lab, run: settings.id, images: drill.plan.images, keep: settings.keep });
-  const options = { ...drillOptions(settings, name), signal, others, unhandled, forecastRestore };
+  const options = {
+    ...drillOptions(settings, name, drill.plan.alias),
+    signal,
+    others,
+    unhandled,
+    forecastRestore,
+  };
   await runDrill(drill, runtime, options);
   const { verdict } = await writeDrillReport(options.dir);
   return { kind: 'reported', verdict };

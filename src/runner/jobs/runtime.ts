@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { vaultContentsEncrypted } from '../../pipeline/verify/baseline/vault/encryption.ts';
 import { vaultIsolatedFromSwarm } from '../../pipeline/verify/baseline/vault/isolation.ts';
-import { destroyAllNodes } from '../../pipeline/destroy/nodes/destroy.ts';
 import type { Conditions } from '../../drill/conditions.ts';
 import type { Runtime } from '../../drill/runtime.ts';
 import { nameOfLab } from '../../lab/embedded-homes.ts';
@@ -64,7 +63,6 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
     },
     startSwarm: (ofSite, topology, addressPool) => Swarm.start(ofSite, topology, addressPool),
     startMachine: (ofSite) => Swarm.startAlone(ofSite),
-    destroyNodes: destroyAllNodes,
     async openVault(ofSite, scope, onArtifact, options) {
       vault = await Vault.open(ofSite, scope, onArtifact, options);
       return vault;

@@ -76,11 +76,11 @@ export async function createRunDirectory(reports: string, suffix = ''): Promise<
 }
 
 /** Returns what a drill of this run is run with, in whichever process. */
-export const drillOptions = (run: RunSettings, drill: string): RunOptions => ({
+export const drillOptions = (run: RunSettings, drill: string, alias = drill): RunOptions => ({
   ...run,
   dir: join(run.directory, drill),
   reports: dirname(run.directory),
-  rerunCommand: formatRerunCommand(drill, run),
+  rerunCommand: formatRerunCommand(alias, run),
   signal: new AbortController().signal,
 });
 

@@ -39,7 +39,9 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
     const isPart = (one: DrillFile): boolean => name.startsWith(`${one.name}.`);
     const file = path ?? files.find((one) => one.name === name) ?? files.find(isPart);
     const here = file ? await tryToLoad(file) : [];
-    const meant = here.filter((one) => path || file?.name === name || one.name === name || one.mistake);
+    const meant = here.filter(
+      (one) => path || file?.name === name || one.name === name || one.plan.alias === name || one.mistake,
+    );
     if (meant.length === 0)
       throw unknownDrill(
         name,

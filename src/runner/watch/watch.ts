@@ -40,7 +40,7 @@ export async function watchDrill(name: string, request: WatchRequest): Promise<v
 async function findOne(name: string): Promise<Drill> {
   const [drill, ...others] = await selectDrills([name]);
   if (drill && others.length === 0) return drill;
-  const names = [drill, ...others].map((one) => one?.name).join(', ');
+  const names = [drill, ...others].map((one) => one?.plan.alias ?? one?.name).join(', ');
   throw usage(
     `"${name}" matches several drills: ${names}`,
     '`swarm-drill watch` runs only one drill. Pass one of these names.',

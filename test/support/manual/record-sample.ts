@@ -15,7 +15,9 @@ const SAMPLE = join(ROOT, 'reports/sample');
 
 await using shop = await SampleProject.create({ nights: 5 });
 const [definition] = blocksOf('docs/your-backup.md').filter(({ language }) => language === 'yaml');
-const [scenario] = blocksOf('docs/writing-drills.md').filter(({ language }) => language === 'ts');
+const scenario = blocksOf('docs/writing-drills.md').find(({ text }) =>
+  text.startsWith('// drills/shop.drill.ts\n'),
+);
 await shop.write('project/drills/shop.drill.yml', definition?.text ?? '');
 const run = async (drills: string, expected: number): Promise<void> => {
   const { exitCode, stdout, stderr } = await shop.run(`npx swarm-drill run ${drills} --jobs 1`);

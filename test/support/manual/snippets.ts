@@ -59,11 +59,14 @@ function setFields(text: string, code: string): string {
   }, text);
 }
 
-/** The fields of the object that `drill(…)` gets. */
+/** The fields of the object that `drill(…)` or `backupDrill(…)` gets. */
 function fieldsOf(source: ts.SourceFile): Map<string, ts.ObjectLiteralElementLike> {
   const fields = new Map<string, ts.ObjectLiteralElementLike>();
   const visit = (node: ts.Node): void => {
-    const plan = ts.isCallExpression(node) && node.expression.getText() === 'drill' && node.arguments.at(-1);
+    const plan =
+      ts.isCallExpression(node) &&
+      /^(?:drill|backupDrill)$/.test(node.expression.getText()) &&
+      node.arguments.at(-1);
     if (plan && ts.isObjectLiteralExpression(plan))
       for (const field of plan.properties) fields.set(field.name?.getText() ?? '', field);
     else ts.forEachChild(node, visit);

@@ -18,15 +18,21 @@ import { ServicePorts } from './service-ports.ts';
 
 /** The application in the lab. The drill closes the ports and clients that it opens. */
 export class RunningApp {
-  readonly swarm: Swarm;
-  readonly #session: Session;
+  readonly #sessionNow: () => Session;
   /** `watch` reuses the application, with a new scope for each attempt. */
-  readonly #ports = new WeakMap<Scope, ServicePorts>();
+  readonly #ports = new WeakMap<Scope, { readonly swarm: Swarm; readonly ports: ServicePorts }>();
 
-  /** @internal */
-  constructor(session: Session) {
-    this.swarm = session.swarm;
-    this.#session = session;
+  /** @internal @param session a function if a recovery may replace the swarm */
+  constructor(session: Session | (() => Session)) {
+    this.#sessionNow = typeof session === 'function' ? session : () => session;
+  }
+
+  get swarm(): Swarm {
+    return this.#session.swarm;
+  }
+
+  get #session(): Session {
+    return this.#sessionNow();
   }
 
   /**
@@ -86,8 +92,10 @@ export class RunningApp {
   }
 
   #portsIn(scope: Scope): ServicePorts {
-    const ports = this.#ports.get(scope) ?? new ServicePorts(this.swarm, scope);
-    this.#ports.set(scope, ports);
+    const { swarm } = this;
+    const known = this.#ports.get(scope);
+    const ports = known?.swarm === swarm ? known.ports : new ServicePorts(swarm, scope);
+    this.#ports.set(scope, { swarm, ports });
     return ports;
   }
 }

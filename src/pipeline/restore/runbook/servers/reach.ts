@@ -32,13 +32,15 @@ export async function reachServers(
   const hostKeys = servers.map(({ trust }) => trust.hostKeys ?? '').join('');
   const certificate = servers.map(({ trust }) => trust.certificate ?? '').join('');
   const [keysFile, certificateFile] = [`${ON_NODE}/known_hosts`, `${ON_NODE}/ca.crt`];
+  const texts = { [keysFile]: hostKeys, [certificateFile]: certificate };
   for (const node of nodes) {
-    await copyFiles(node, [], { [keysFile]: hostKeys, [certificateFile]: certificate });
+    await copyFiles(node, [], texts);
     await node.exec(['sh', '-ec', REDIRECT], { input: `${rules.join('\n')}\n` });
   }
   return {
     hosts,
     certificate,
+    texts,
     files: {
       ...(hostKeys && { '/etc/ssh/ssh_known_hosts': keysFile }),
       ...(certificate && { [CERTIFICATE]: certificateFile }),

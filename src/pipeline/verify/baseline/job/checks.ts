@@ -4,6 +4,9 @@ import { isCountable, runsSql } from '../../../../databases/recognise.ts';
 import type { Aspect } from '../../../../model/aspect.ts';
 import { COMPARISON_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
+import type { Finding } from '../../../../model/finding.ts';
+import type { ServiceFacts } from '../../../../project/compose/facts.ts';
+import { describePosition } from '../../../../project/compose/names.ts';
 import { notChecked, observed, unproven } from '../../../../model/observation.ts';
 import { DrillError, reasonOf } from '../../../../support/errors.ts';
 import type { Policy } from '../compare/aspects.ts';
@@ -18,6 +21,7 @@ import { found as foundOfData } from '../stack/wording/data.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
 import { observe, type Subject, type Version } from './observe.ts';
 import type { Snapshot } from './snapshot.ts';
+import { found as foundOfFailure } from './wording.ts';
 
 export interface Baseline {
   readonly data: DataSet;
@@ -28,20 +32,46 @@ export interface Baseline {
   readonly marker: string;
   /** Whether the application ran before `restored` was read, as it does with a runbook. */
   readonly hasStarted: boolean;
+  /** Set if `restored` is data that nothing has restored. */
+  readonly survivors?: Survivors;
+  /** Where the steps of the job ran. A script has no service. */
+  readonly jobPlaces?: readonly JobPlace[];
   readonly loses?: readonly Aspect[] | undefined;
   /** Returns what the lab's own copy of the backup does not preserve of a mount, or of a path in it. */
   readonly dropped?: (source: string, path?: string) => readonly Aspect[];
 }
 
+export interface JobPlace {
+  readonly node: string;
+  readonly service?: ServiceFacts;
+}
+
+export interface Survivors {
+  /** The id of the last marker before the disaster. */
+  readonly lastMarker: string;
+  /** Whether the failure is known to have changed the subject of a check. */
+  readonly isDamaged: (subject: string) => boolean;
+}
+
+/** Compares data that has to be as it was. The state after the job is the baseline here, since a job may delete what it has saved. */
+export const survivorChecks = (
+  baseline: Omit<Baseline, 'hasStarted'> & Required<Pick<Baseline, 'survivors'>>,
+): Check[] => listChecks({ ...baseline, before: baseline.after, after: baseline.before, hasStarted: true });
+
+const survivalOf = ({ survivors }: Baseline, subject: string): Subject['survived'] =>
+  survivors && (survivors.isDamaged(subject) ? 'damaged' : 'untouched');
+
+const listChecks = (baseline: Baseline): Check[] => [
+  ...baseline.data.servers.flatMap((server) =>
+    server.databases.map((one) => databaseCheck(baseline, server, one)),
+  ),
+  ...baseline.data.mounts.flatMap((mount) =>
+    mount.nodes.flatMap((node) => mountChecks(baseline, mount, node)),
+  ),
+];
+
 export function baselineChecks(baseline: Baseline): Check[] {
-  const checks = [
-    ...baseline.data.servers.flatMap((server) =>
-      server.databases.map((one) => databaseCheck(baseline, server, one)),
-    ),
-    ...baseline.data.mounts.flatMap((mount) =>
-      mount.nodes.flatMap((node) => mountChecks(baseline, mount, node)),
-    ),
-  ];
+  const checks = listChecks(baseline);
   const { copies, servers } = baseline.before;
   const hasData =
     copies.some(({ files }) => files.entries > 1 || files.markers?.length) ||
@@ -92,13 +122,14 @@ function databaseSubject(
   label: string,
   advice: string | undefined,
   [before, after, ...restored]: readonly (Reading | undefined)[],
-): Omit<Subject, 'name' | 'unit' | 'hasTarget'> {
+): Omit<Subject, 'name' | 'unit' | 'hasTarget' | 'survived'> {
   const toVersion = ({ items, markers, error, bytes }: Reading): Version => ({
     items: () => [items],
     error,
     bytes,
     hasMarker: markers.includes(baseline.marker),
     hasAnyMarker: markers.length > 0,
+    isCurrent: markers.some((id) => id === baseline.survivors?.lastMarker),
   });
   return {
     label,
@@ -142,6 +173,7 @@ function databaseCheck(
     return observe({
       ...databaseSubject(baseline, label, advice, readings),
       name: key,
+      survived: survivalOf(baseline, key),
       unit: name === '' ? 'key' : 'row',
       hasTarget,
     });
@@ -164,6 +196,8 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
     digest: files.sha256,
     hasMarker: files.markers?.some((one) => one.id === marker && one.node === node) ?? false,
     hasAnyMarker: Boolean(files.markers?.length),
+    isCurrent:
+      files.markers?.some((one) => one.id === baseline.survivors?.lastMarker && one.node === node) ?? false,
   });
   const files: Check = {
     kind: 'baseline-files',
@@ -184,22 +218,45 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
         unit: 'file',
         hasTarget,
         hasStarted,
+        survived: survivalOf(baseline, name + where),
         policy: { ...policyOf(baseline), dropped: (path) => dropped?.(source, path) ?? [] },
         describe: (tally) =>
           describeFiles(tally, {
             mount: label + where,
             ifUnneeded: (path) => declareEmpty(`${name}/${path}`),
           }),
-        describeLoss: (tally) => notRestored(tally, `${label} on ${node}`, adviceFor(mount, node, baseline)),
+        describeLoss: (tally) =>
+          findJobElsewhere(mount, node, baseline) ??
+          notRestored(tally, `${label} on ${node}`, adviceFor(mount, node, baseline)),
       }),
   };
   const databases = [...(before?.databases?.keys() ?? [])].map((path) => {
     const file = nameOfDatabase(name, path);
     const readings = [before, after, ...restored].map((one) => one?.databases?.get(path));
     const subject = databaseSubject(baseline, `database ${file}${where}`, undefined, readings);
-    return rowsCheck(file + where, () => observe({ ...subject, name: file + where, unit: 'row', hasTarget }));
+    return rowsCheck(file + where, () =>
+      observe({
+        ...subject,
+        name: file + where,
+        unit: 'row',
+        hasTarget,
+        survived: survivalOf(baseline, file + where),
+      }),
+    );
   });
   return [files, ...databases];
+}
+
+function findJobElsewhere(mount: Mount, node: string, { jobPlaces = [] }: Baseline): Finding | undefined {
+  const [first] = jobPlaces;
+  if (!first || !mount.hasTarget || jobPlaces.some((one) => one.node === node)) return undefined;
+  const { service } = first;
+  return foundOfFailure('job-on-other-node', {
+    mount: labelOf(mount),
+    node,
+    jobNode: first.node,
+    ...(service && { service: service.name, at: describePosition(service.position) }),
+  });
 }
 
 function adviceFor({ name, place, nodes, hasTarget }: Mount, node: string, baseline: Baseline): string {

@@ -2,6 +2,7 @@
 import { runsSql } from '../../../../databases/recognise.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { homeOf, type Session } from '../../../deploy/session.ts';
+import { isNetworkVolume } from '../../../deploy/shared-storage.ts';
 import { type DataMount, type Declarations, listDataMounts } from '../stack/data-mounts.ts';
 import { findUsers, type Logins, readLogins } from '../stack/logins.ts';
 import { inspectContainers, isRunning, type StackContainer } from '../stack/service-containers.ts';
@@ -56,18 +57,20 @@ function nodesOf(session: Session, mount: DataMount, containers: readonly StackC
   const nodes = [using(containers.filter(isRunning)), using(containers)].find((all) => all.length > 0) ?? [
     home,
   ];
-  if (!isNetworkVolume(session, mount)) return nodes;
+  if (!isNetworkVolume(session.stacks, mount.source)) return nodes;
   return nodes.includes(home) ? [home] : nodes.slice(0, 1);
 }
 
-/** Production has one copy of such a volume. Only the lab has one on each node. */
-const isNetworkVolume = ({ stacks }: Session, { source }: DataMount): boolean =>
-  stacks
-    .flatMap(({ volumes }) => volumes.filter(({ fullName }) => fullName === source))
-    .some(
-      ({ driver = 'local', driverOptions }) =>
-        driver !== 'local' || /:|^\/\//.test(driverOptions['device'] ?? ''),
-    );
+/** Returns the part of the data that is in these mounts and servers or, unless `isIn`, the rest. */
+export const selectData = (
+  data: DataSet,
+  { mounts, servers }: { readonly mounts: readonly DataMount[]; readonly servers: readonly string[] },
+  isIn: boolean,
+): DataSet => ({
+  ...data,
+  mounts: data.mounts.filter(({ source }) => mounts.some((one) => one.source === source) === isIn),
+  servers: data.servers.filter(({ service }) => servers.includes(service.fullName) === isIn),
+});
 
 async function withDatabases(
   { swarm }: Session,

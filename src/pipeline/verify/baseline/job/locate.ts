@@ -1,8 +1,10 @@
 // Finds a node's copy of a mount, whether or not a container uses it.
+import type { Volume } from '../../../../lab/containers/volume.ts';
 import { ignoreNotFound } from '../../../../lab/engine/errors.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
+import type { Session } from '../../../deploy/session.ts';
 import { type DataMount, isSamePath } from '../stack/data-mounts.ts';
-import { isRunning, type StackContainer } from '../stack/service-containers.ts';
+import { inspectContainers, isRunning, type StackContainer } from '../stack/service-containers.ts';
 
 type MountAddress = Pick<DataMount, 'source' | 'place'>;
 
@@ -47,4 +49,25 @@ export async function locate(
   if (inUse) return inUse;
   const volume = await ignoreNotFound(node.engine.volumes.inspect(source));
   return volume && { source, hostPath: volume.Mountpoint };
+}
+
+/** Returns the copies of the mounts on all nodes. @param options.inUse only those of running containers, if a mount has any */
+export async function locateCopies(
+  session: Session,
+  mounts: readonly MountAddress[],
+  { inUse = false }: { readonly inUse?: boolean } = {},
+): Promise<Volume[]> {
+  const { swarm } = session;
+  const containers = await inspectContainers(session);
+  const copies: Volume[] = [];
+  for (const mount of mounts) {
+    const using = swarm.nodes.filter(
+      (node) => inUse && locateInContainers(node, mount, containers.filter(isRunning)),
+    );
+    for (const node of using.length > 0 ? using : swarm.nodes) {
+      const found = await locate(node, mount, containers);
+      if (found) copies.push({ swarm, node, name: found.source });
+    }
+  }
+  return copies;
 }

@@ -2,7 +2,7 @@
 import type { Observation } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import type { Items } from '../../../../model/item.ts';
-import { notChecked, unproven } from '../../../../model/observation.ts';
+import { notChecked, observed, unproven } from '../../../../model/observation.ts';
 import { count } from '../../../../support/count.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { compare, type Versions } from '../compare/compare.ts';
@@ -10,7 +10,9 @@ import { compareUnreadable, unreadable } from '../compare/compare-databases.ts';
 import { countData, type Described, observeTally } from '../compare/observe.ts';
 import { Tally } from '../compare/tally.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
+import { showPath } from '../files/entry-list.ts';
 import { excuseRewrites } from './rewrites.ts';
+import { found } from './wording.ts';
 
 /** A database or a copy of a mount at one time. */
 export interface Version {
@@ -24,6 +26,8 @@ export interface Version {
   /** Whether it has the marker that was written into it before the job. */
   readonly hasMarker: boolean;
   readonly hasAnyMarker: boolean;
+  /** Whether it has the last marker from before the disaster. */
+  readonly isCurrent: boolean;
 }
 
 export interface Subject {
@@ -37,6 +41,8 @@ export interface Subject {
   readonly unit: 'row' | 'file' | 'key';
   readonly hasTarget: boolean;
   readonly hasStarted: boolean;
+  /** Set for data that was not restored. Of data that the failure has `damaged`, no change is put down to the application. */
+  readonly survived: 'untouched' | 'damaged' | undefined;
   readonly policy: Policy;
   readonly describe: (tally: Tally) => Described;
   /** For data of which the backup has nothing. */
@@ -44,7 +50,7 @@ export interface Subject {
 }
 
 export async function observe(subject: Subject): Promise<Observation> {
-  const { before, restored, hasStarted, policy } = subject;
+  const { before, restored, hasStarted, survived, policy } = subject;
   if (!before) return notChecked(foundOfData('not-in-baseline'));
   const error = before.error ?? subject.after?.error;
   if (error !== undefined)
@@ -65,14 +71,28 @@ export async function observe(subject: Subject): Promise<Observation> {
       restored: copy?.items() ?? [],
     });
     const tally = new Tally();
-    await compare(versions(), policy, hasStarted ? await excuseRewrites(versions(), tally.take) : tally.take);
+    const isRewritten = hasStarted && survived !== 'damaged';
+    await compare(
+      versions(),
+      policy,
+      isRewritten ? await excuseRewrites(versions(), tally.take) : tally.take,
+    );
     results.push(
       copy?.error === undefined ? judge(subject, copy, tally) : unreadable(subject.label, copy.error),
     );
   }
   const best = results.reduce((a, b) => (mismatchedIn(b) < mismatchedIn(a) ? b : a));
   const lacksMarker = before.hasMarker && !restored.some(({ hasAnyMarker }) => hasAnyMarker);
-  if (hasStarted && lacksMarker && mismatchedIn(best) === 0)
+  if (
+    survived === 'untouched' &&
+    before.hasMarker &&
+    mismatchedIn(best) === 0 &&
+    !restored.some(({ isCurrent }) => isCurrent)
+  ) {
+    const fault = found('data-rolled-back', { subject: subject.label });
+    return observed({ compared: 1, differences: [fault], detail: fault });
+  }
+  if (hasStarted && !survived && lacksMarker && mismatchedIn(best) === 0)
     return unproven(foundOfData('marker-not-restored'));
   return 'unproven' in best || best.compared > 0 ? best : notChecked(foundOfData('no-stable-data'));
 }
@@ -81,7 +101,7 @@ const mismatchedIn = (seen: Observation): number =>
   'unproven' in seen ? 0 : (seen.mismatched ?? seen.differences.length);
 
 function judge(subject: Subject, restored: Version | undefined, tally: Tally): Observation {
-  const { name, unit, before, after, hasTarget, hasStarted } = subject;
+  const { name, unit, before, after, hasTarget, hasStarted, survived } = subject;
   const wasMarked = Boolean(before?.hasMarker && after?.hasMarker);
   const lacksMarker = wasMarked && !restored?.hasMarker;
   const amounts = tally.amountsOf(unit === 'file' ? 'file' : 'row');
@@ -89,9 +109,13 @@ function judge(subject: Subject, restored: Version | undefined, tally: Tally): O
   // Without an entry in `restore` or a runbook, equal data comes from the image, the project or an init script.
   const isFromBackup = (hasTarget || hasStarted) && equal + changed > 0;
   const isLost = (!restored && tally.mismatched > 0) || (lacksMarker && !isFromBackup);
-  const described = isLost
+  const ofRestore = isLost
     ? { faults: [subject.describeLoss(tally)], warnings: [] }
     : subject.describe(tally);
+  const described =
+    survived && ofRestore.faults.length > 0
+      ? { ...ofRestore, faults: [describeDamage(subject, tally)] }
+      : ofRestore;
   const hasMarker = wasMarked && !lacksMarker;
   const compared = Math.max(tally.compared, described.faults.length) + Number(hasMarker);
   const lost = { equal: 0, changed: 0, added: 0, missing: equal + changed + missing, notCompared };
@@ -102,10 +126,23 @@ function judge(subject: Subject, restored: Version | undefined, tally: Tally): O
   return observeTally(tally, described, {
     compared,
     data: countData(name, `${unit}s`, isLost ? lost : amounts),
-    excluded: lacksMarker && described.faults.length === 0 ? [withoutMarker] : [],
+    excluded: lacksMarker && !survived && described.faults.length === 0 ? [withoutMarker] : [],
     summary:
       equal > 0 || hasMarker
-        ? `${count(equal, unit)}${hasMarker ? ' and the marker' : ''} restored unchanged`
+        ? `${count(equal, unit)}${hasMarker ? ' and the marker' : ''} ${survived ? 'survived' : 'restored'} unchanged`
         : `${compared} compared, nothing is missing`,
   });
+}
+
+/** The findings of a restore would blame the backup. */
+function describeDamage({ label, unit }: Subject, { groups }: Tally): Finding {
+  const failing = groups.filter(({ seen }) => seen?.weight === 'fail');
+  const names = failing.flatMap(({ examples }) => examples.map(({ item }) => item.name));
+  if (unit === 'file') {
+    const total = failing.reduce((sum, group) => sum + group.count, 0);
+    return found('data-not-survived', { subject: label, names: names.slice(0, 5).map(showPath), total });
+  }
+  // The table of a key-value server has no name.
+  const distinct = [...new Set(names.map((name) => name || 'keys'))];
+  return found('data-not-survived', { subject: label, names: distinct.slice(0, 5), total: distinct.length });
 }

@@ -1,0 +1,71 @@
+// What the functions of a failure can do with the application, in addition to commands, HTTP and SQL.
+import type { Node } from '../../lab/swarm/node/node.ts';
+import type { Aftermath } from '../../model/disaster.ts';
+import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
+import { homeOf } from '../../pipeline/deploy/session.ts';
+import type { Names } from '../../pipeline/destroy/objects.ts';
+import type { Targets } from '../../pipeline/destroy/targets.ts';
+import { groupsOf, joinGroups } from './layout.ts';
+import type { Recovery } from './recovery/recovery.ts';
+import { removeData, removeStacks } from './remove-data.ts';
+
+/** The application of a backup job drill, from the disaster until it has recovered. A target is a key of `restore`. */
+export class DrilledApp extends RunningApp {
+  readonly #recovery: Recovery;
+
+  /** @internal */
+  constructor(recovery: Recovery) {
+    super(() => recovery.session);
+    this.#recovery = recovery;
+  }
+
+  /** Returns the name of the node that has the data of the service, also after that node is lost. @throws DrillError `usage` */
+  nodeOf(service: string): string {
+    const { fullName } = this.service(service);
+    const { session } = this.#recovery;
+    return session.nodes.homes.get(fullName) ?? homeOf(session, []).name;
+  }
+
+  /** Returns the targets whose data is on these nodes. */
+  targetsOn(nodes: Targets): string[] {
+    const names = new Set(
+      [nodes].flat().map((one: Node | string) => (typeof one === 'string' ? one : one.name)),
+    );
+    return this.#recovery.drill.layout.groups.flatMap((group) => (names.has(group.node) ? group.names : []));
+  }
+
+  /** A disaster: removes the volumes of the targets with their containers, and empties their bind mounts. @throws DrillError `usage` */
+  async removeData(targets: Names): Promise<Aftermath<unknown>> {
+    const { drill, session } = this.#recovery;
+    return await removeData(
+      session,
+      joinGroups(groupsOf(drill.layout, [targets].flat(), 'removeData')).mounts,
+    );
+  }
+
+  /** A disaster: runs `docker stack rm` or `docker compose down` for everything that the drill has deployed. */
+  removeStacks(): Promise<Aftermath<unknown>> {
+    return removeStacks(this.#recovery.session);
+  }
+
+  /**
+   * Replaces the destroyed nodes with empty ones of the same names and labels. Without a quorum it forces a new cluster first, and without
+   * any manager it creates a new swarm, which the surviving workers join.
+   */
+  replaceNodes(): Promise<void> {
+    return this.#recovery.replaceNodes();
+  }
+
+  /**
+   * Restores targets from the job's backup, as `swarm-drill restore --only` does: it stops the services that use them, replaces their data,
+   * and starts the services again. Targets that share a volume or a server are restored together. It first replaces destroyed nodes, and
+   * deploys the stacks again if they are gone.
+   * @param targets default: all @throws DrillError `usage` for an unknown name
+   */
+  async restore(targets?: Names): Promise<void> {
+    const { layout } = this.#recovery.drill;
+    await this.#recovery.restore(
+      targets === undefined ? undefined : groupsOf(layout, [targets].flat(), 'restore'),
+    );
+  }
+}

@@ -1,0 +1,23 @@
+// A node loses its network until the swarm has given it up.
+import type { Reversible } from '../../../model/disaster.ts';
+import * as disasters from '../../../pipeline/destroy/disasters.ts';
+import { waitUntil } from '../../../support/poll.ts';
+import { minutes } from '../../../support/clock.ts';
+import type { Failure } from './failure.ts';
+
+export const nodeCutOff = (node: string): Failure<Reversible<unknown>> => ({
+  async disaster({ swarm }) {
+    const cut = await disasters.cutNetwork(swarm, node);
+    const look = async () => {
+      const members = await Promise.any(swarm.managers.map(({ engine }) => engine.nodes.list())).catch(
+        () => [],
+      );
+      // Two managers have no quorum now, and list nothing.
+      const isNoticed = members.length === 0 || members.some(({ Status }) => Status.State === 'down');
+      return isNoticed ? { done: true } : { notYet: 'every node is still listed as ready' };
+    };
+    await waitUntil('the swarm to notice', look, { limit: minutes(2) });
+    return cut;
+  },
+  recover: (_app, { undo }) => undo(),
+});

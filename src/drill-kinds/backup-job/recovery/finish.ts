@@ -1,0 +1,66 @@
+// After the recovery of a failure that some nodes have survived: waits until the swarm has settled.
+import { recoveryLimit } from '../../../drill/rto.ts';
+import { releaseServices } from '../../../pipeline/deploy/deploy.ts';
+import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
+import type { Session } from '../../../pipeline/deploy/session.ts';
+import { requireRestarted } from '../../../pipeline/verify/baseline/job/restarts.ts';
+import { found } from '../../../pipeline/verify/baseline/job/wording.ts';
+import { inspectContainers, isRunning } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
+import { adviceOf } from '../../../model/finding.ts';
+import { minutes } from '../../../support/clock.ts';
+import { finding } from '../../../support/errors.ts';
+import { waitUntil } from '../../../support/poll.ts';
+import { operatorCommand, step, withoutFacts } from '../../../support/trace.ts';
+import type { Recovery } from './recovery.ts';
+
+/** @throws DrillError a finding, if a node or a service will not come back */
+export async function finishRecovery(recovery: Recovery): Promise<void> {
+  if (recovery.whole) return;
+  const { session } = recovery;
+  await requireAllNodes(session);
+  await recovery.prepareNodes();
+  const { swarm } = session;
+  const [machine] = swarm.managers;
+  if (!orchestratorOf(session).hasNodes)
+    return step(
+      'look at the containers',
+      () => requireRestarted(session, recovery.containers),
+      operatorCommand({ name: 'the machine' }, 'docker compose ps --all'),
+    );
+  const settle = async (): Promise<void> => {
+    await swarm.ready(minutes(2));
+    // A new node lacks the labels with which the lab lets services start.
+    await withoutFacts(() => releaseServices(session));
+    await awaitOldTasks(session);
+    await requireRestarted(session, recovery.containers);
+  };
+  await step(
+    'wait for the swarm',
+    settle,
+    operatorCommand(machine ?? { name: 'a manager' }, 'docker node ls && docker service ls'),
+  );
+}
+
+async function requireAllNodes({ swarm, nodes }: Session): Promise<void> {
+  const states = await Promise.all(swarm.nodes.map((node) => node.containerState()));
+  const running = swarm.nodes.filter((_, index) => states[index] === 'running').map(({ name }) => name);
+  const missing = nodes.nodes.map(({ name }) => name).filter((name) => !running.includes(name));
+  if (missing.length === 0) return;
+  const fault = found('nodes-not-recovered', { nodes: missing });
+  throw finding(fault.text, { code: fault.code, hint: adviceOf(fault), findings: [fault] });
+}
+
+/** A node that was cut off still runs tasks that the swarm has replaced. They answer, and end a moment later. */
+async function awaitOldTasks(session: Session): Promise<void> {
+  const look = async () => {
+    const running = (await inspectContainers(session)).filter(isRunning);
+    const wanted = await (await session.swarm.manager()).engine.tasks.list({ 'desired-state': ['running'] });
+    const old = running.find(
+      ({ service, inspection }) =>
+        !service.mode.endsWith('job') &&
+        !wanted.some(({ ID }) => ID === inspection.Config.Labels?.['com.docker.swarm.task.id']),
+    );
+    return old ? { notYet: `an old task of ${old.service.name} still runs` } : { done: true };
+  };
+  await waitUntil('the old tasks to end', look, { limit: recoveryLimit(), isExact: true });
+}

@@ -1,0 +1,91 @@
+// The application of a backup job drill from the disaster on: which nodes it has, and what has been restored.
+import type { RestoreRecorder } from '../../../drill/job-plan.ts';
+import type { Session } from '../../../pipeline/deploy/session.ts';
+import {
+  inspectContainers,
+  type StackContainer,
+} from '../../../pipeline/verify/baseline/stack/service-containers.ts';
+import { usage } from '../../../support/errors.ts';
+import type { Seeded } from '../deploy-seeded.ts';
+import { joinGroups, type TargetGroup } from '../layout.ts';
+import type { JobDrill } from '../read-job.ts';
+import type { TakenBackup } from '../take-backup.ts';
+import { prepareReplacements, replaceNodes } from './replace-nodes.ts';
+import { restoreAll, type RestoredWhole } from './restore-all.ts';
+import { type RestoredGroup, restoreGroup } from './restore-group.ts';
+
+export class Recovery {
+  readonly drill: JobDrill;
+  readonly backup: TakenBackup;
+  /** The containers just before the disaster. */
+  readonly containers: readonly StackContainer[];
+  session: Session;
+  /** The containers just before the first restore, which replaces some. */
+  beforeRestore: readonly StackContainer[] | undefined;
+  /** Set if everything was restored on new nodes. */
+  whole: RestoredWhole | undefined;
+  readonly groups: RestoredGroup[] = [];
+  readonly #seeded: Seeded;
+  readonly #recorder: RestoreRecorder;
+  /** The ids of the nodes that have what the lab adds to a node. */
+  readonly #prepared: Set<string>;
+
+  constructor(
+    drill: JobDrill,
+    seeded: Seeded,
+    backup: TakenBackup,
+    parts: Pick<Recovery, 'containers'> & { readonly recorder: RestoreRecorder },
+  ) {
+    this.drill = drill;
+    this.backup = backup;
+    this.containers = parts.containers;
+    this.session = seeded.session;
+    this.#seeded = seeded;
+    this.#recorder = parts.recorder;
+    this.#prepared = new Set(seeded.session.swarm.nodes.map(({ id }) => id));
+  }
+
+  /** Does nothing if no node is missing. */
+  async replaceNodes(): Promise<void> {
+    const { swarm } = this.session;
+    if (swarm.nodes.length === 0)
+      this.session = { ...this.session, swarm: await this.#recorder.startNodes() };
+    else await replaceNodes(this.session);
+  }
+
+  /** Gives new nodes their bind mounts, whoever has started them. */
+  async prepareNodes(): Promise<void> {
+    const added = this.session.swarm.nodes.filter(({ id }) => !this.#prepared.has(id));
+    if (added.length === 0) return;
+    await this.#recorder.pause('prepare the new nodes', () =>
+      prepareReplacements(this.session, added, this.backup),
+    );
+    for (const { id } of added) this.#prepared.add(id);
+  }
+
+  /** @param groups undefined for everything */
+  async restore(groups: readonly TargetGroup[] | undefined): Promise<void> {
+    const { layout, read } = this.drill;
+    const isAllLost =
+      !this.whole &&
+      this.groups.length === 0 &&
+      !this.session.swarm.nodes.some(({ id }) => this.#prepared.has(id));
+    if (!groups && !isAllLost && read.runbook)
+      throw usage(
+        'restore: a runbook needs empty nodes, but some have survived',
+        'Destroy every node with `disasters.destroyAllNodes`, or remove `runbook` from the drill.',
+      );
+    await this.replaceNodes();
+    if (!groups && isAllLost) {
+      this.whole = await restoreAll(this.session.swarm, this.backup, this.#recorder);
+      this.session = this.whole.stacks.session;
+      return;
+    }
+    await this.prepareNodes();
+    this.beforeRestore ??= await inspectContainers(this.session);
+    const group = joinGroups(groups ?? layout.groups);
+    const { externals } = this.#seeded;
+    const context = { backup: this.backup, externals, containers: this.containers, recorder: this.#recorder };
+    this.groups.push({ group, ...(await restoreGroup(this.session, group, context)) });
+  }
+}

@@ -1,0 +1,134 @@
+// Restores some targets with the code of `swarm-drill restore --only`, on nodes that have other data.
+import type { RestoreRecorder } from '../../../drill/job-plan.ts';
+import { recoveryLimit } from '../../../drill/rto.ts';
+import { deploymentOf } from '../../../pipeline/deploy/deployment.ts';
+import { emptyMount } from '../../../pipeline/deploy/empty-mount.ts';
+import type { ReadValue } from '../../../pipeline/deploy/externals.ts';
+import { createBindSources } from '../../../pipeline/deploy/host-files.ts';
+import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
+import type { Session } from '../../../pipeline/deploy/session.ts';
+import { restoreData, startOthers } from '../../../pipeline/restore/restore-stacks.ts';
+import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
+import type { Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
+import { selectData } from '../../../pipeline/verify/baseline/job/data-set.ts';
+import { locateCopies } from '../../../pipeline/verify/baseline/job/locate.ts';
+import {
+  isRunning,
+  type StackContainer,
+} from '../../../pipeline/verify/baseline/stack/service-containers.ts';
+import { findAffected, findUntouched } from '../../../project/drill-file/affected-services.ts';
+import { commandLine } from '../../../support/program/shell.ts';
+import { operatorCommand, step } from '../../../support/trace.ts';
+import { sessionOn } from '../../stored-backup/restore-backup.ts';
+import type { TargetGroup } from '../layout.ts';
+import type { TakenBackup } from '../take-backup.ts';
+import { deployAgain, existingDeployment, startCommand } from './existing-deployment.ts';
+import { nameLostData, readBeforeStart } from './restore-all.ts';
+
+/** Targets that were restored on a swarm that has other data. */
+export interface RestoredGroup {
+  readonly group: TargetGroup;
+  readonly data: RestoredData;
+  /** Of these targets only, read before the application started. */
+  readonly snapshot: Snapshot;
+}
+
+interface Context {
+  readonly backup: TakenBackup;
+  readonly externals: readonly ReadValue[];
+  /** Those from before the disaster. */
+  readonly containers: readonly StackContainer[];
+  readonly recorder: RestoreRecorder;
+}
+
+const NOTHING: Omit<RestoredGroup, 'group'> = {
+  data: { entries: new Map(), differences: [] },
+  snapshot: { copies: [], servers: new Map() },
+};
+
+/** The group may be empty: then it only deploys what is gone. */
+export async function restoreGroup(
+  session: Session,
+  group: TargetGroup,
+  context: Context,
+): Promise<Omit<RestoredGroup, 'group'>> {
+  const { swarm } = session;
+  const isRedeployed = await deployAgain(session, context.externals);
+  const manager = swarm.managers[0] ?? { name: 'the machine' };
+  const only = commandLine(group.names.flatMap((name) => ['--only', name]));
+  const restored =
+    group.names.length === 0
+      ? NOTHING
+      : await step(
+          `restore ${group.names.join(', ')}`,
+          () => replaceData(session, group, context),
+          operatorCommand(manager, `swarm-drill restore <drill of your stored backup> ${only} --set-aside`),
+        );
+  if (isRedeployed)
+    await step(
+      'start the application',
+      () => deploymentOf(session).release(recoveryLimit()),
+      startCommand(session),
+    );
+  return restored;
+}
+
+async function replaceData(
+  whole: Session,
+  group: TargetGroup,
+  { backup, containers, recorder }: Context,
+): Promise<Omit<RestoredGroup, 'group'>> {
+  const stored = backup.found.stored.filter(({ target }) => group.targets.includes(target.name));
+  const session = narrow(whole, { ...backup, found: { ...backup.found, stored } }, group, containers);
+  await step('stop the services that use the data', () => deploymentOf(session).hold());
+  await step('remove the damaged data', () => empty(session, group));
+  const limit = recoveryLimit();
+  const { onArtifact } = recorder;
+  const data = await restoreData(
+    session,
+    { stored, externals: [], swarm: undefined },
+    { onArtifact, limit },
+  ).catch((error: unknown) => {
+    throw nameLostData(error, backup.found);
+  });
+  const targets = stored.map(({ target }) => target);
+  const snapshot = await readBeforeStart(session, selectData(backup.data, group, true), {
+    targets,
+    recorder,
+    only: group.servers,
+  });
+  await startOthers(session, limit);
+  return { data, snapshot };
+}
+
+/** Returns the session with only the services that the restore stops. */
+function narrow(
+  session: Session,
+  { read, found }: TakenBackup,
+  { mounts }: TargetGroup,
+  containers: readonly StackContainer[],
+): Session {
+  const { swarm, stacks } = session;
+  // The targets of the backup refer to the same services as these stacks.
+  const restore = { stacks, targets: found.stored.map(({ target }) => target) };
+  const affected = findAffected({
+    ...restore,
+    filled: mounts.map(({ source, place }) => ({ source, services: [place.service.fullName] })),
+    reusesContainers: orchestratorOf(session).reusesContainers,
+  });
+  const ran = new Set(containers.filter(isRunning).map(({ service }) => service.fullName));
+  const leftOut = new Set([...session.leftOut, ...findUntouched(restore, affected, ran)]);
+  const narrowed = { ...sessionOn(read, { swarm, found }), leftOut };
+  return { ...narrowed, deployment: existingDeployment(narrowed, affected) };
+}
+
+async function empty(session: Session, { mounts }: TargetGroup): Promise<void> {
+  const { swarm, stacks, ofProject = [], restoredFiles: restored = [] } = session;
+  for (const copy of await locateCopies(session, mounts)) await emptyMount(copy);
+  // The project's own files in those directories come back with it. Those in other directories stay as they are.
+  const inside = ofProject.filter(({ path }) =>
+    mounts.some(({ source }) => `${path}/`.startsWith(`${source}/`)),
+  );
+  for (const node of swarm.nodes)
+    for (const stack of stacks) await createBindSources(node, stack, { ofProject: inside, restored });
+}

@@ -1,0 +1,146 @@
+// Turns the field `disaster` into the drills of a file, before any node starts.
+import type { Objectives } from '../../drill/conditions.ts';
+import { toDrillFile } from '../../drill/file-name.ts';
+import type { SkippedFailure } from '../../model/failure.ts';
+import {
+  type Accident,
+  type DisasterEntry,
+  FAILURE_NAMES,
+  type FailureName,
+} from '../../project/drill-file/failure-fields.ts';
+import { findService } from '../../project/mounts/lookup.ts';
+import { usage } from '../../support/errors.ts';
+import { nearestName } from '../../support/nearest-name.ts';
+import { objectivesOf } from '../stored-backup/conditions.ts';
+import { type Applicable, CASES, type FailureCase } from './applicable.ts';
+import { accident } from './failures/accident.ts';
+import type { Failure } from './failures/failure.ts';
+import { groupsOf } from './layout.ts';
+import type { JobDrill } from './read-job.ts';
+
+export interface PlannedFailure extends FailureCase {
+  /** As in `disaster`. */
+  readonly name: string;
+  /** What follows the file's name in the name of the drill. Undefined for the drill that is named like its file. */
+  readonly variant: string | undefined;
+  /** Those that replace the drill's. */
+  readonly objectives: Objectives;
+  /** Whether the recovery is the user's own code. */
+  readonly isOwnRecovery?: true;
+}
+
+/** The functions of a drill in TypeScript. */
+export interface OwnFailure {
+  readonly disaster?: Failure['disaster'] | undefined;
+  readonly recover?: Failure['recover'] | undefined;
+}
+
+export interface Selected {
+  readonly failures: readonly PlannedFailure[];
+  /** What `all` leaves out. */
+  readonly skipped: readonly SkippedFailure[];
+}
+
+type Entry = Exclude<DisasterEntry, string>;
+
+const restoreEverything: Failure['recover'] = (app) => app.restore();
+const isAccident = (entry: Entry): entry is Entry & Accident => entry.command !== undefined;
+const isNamed = (name: string): name is FailureName => FAILURE_NAMES.some((one) => one === name);
+const hasCases = (found: Applicable): found is readonly FailureCase[] => Array.isArray(found);
+
+/** An entry beside `all` sets the objectives of its failure. @throws DrillError `usage` for a name that is unknown or does not apply */
+export function selectFailures(drill: JobDrill, { disaster, recover }: OwnFailure): Selected {
+  if (disaster) {
+    const failure = { disaster, recover: recover ?? restoreEverything };
+    const label = drill.read.drill.title ?? toDrillFile(drill.read.file).name;
+    return {
+      failures: [{ name: 'own', variant: undefined, label, failure, objectives: {}, isOwnRecovery: true }],
+      skipped: [],
+    };
+  }
+  const { failures, skipped } = selectNamed(drill);
+  if (!recover) return { failures, skipped };
+  if (new Set(failures.map(({ name }) => name)).size > 1)
+    throw usage(
+      '`recover` needs exactly one failure in `disaster`',
+      'Put each failure with a recovery of its own in a file of its own.',
+    );
+  return {
+    failures: failures.map((one) => ({ ...one, failure: { ...one.failure, recover }, isOwnRecovery: true })),
+    skipped,
+  };
+}
+
+function selectNamed(drill: JobDrill): Selected {
+  const entries = [drill.read.drill.disaster ?? 'total-loss']
+    .flat()
+    .map((one): Entry => (typeof one === 'string' ? { name: one } : one));
+  requireDistinct(entries);
+  const all = entries.find((one) => one.name === 'all' && !isAccident(one));
+  const named = entries.filter((one) => one !== all);
+  const implied = all ? FAILURE_NAMES.filter((name) => !named.some((one) => one.name === name)) : [];
+  const failures = [
+    ...implied.flatMap((name) => (hasCases(CASES[name](drill)) ? planNamed(drill, { ...all, name }) : [])),
+    ...named.flatMap((one) => (isAccident(one) ? planAccident(drill, one) : planNamed(drill, one))),
+  ];
+  const skipped = implied.flatMap((name) => {
+    const found = CASES[name](drill);
+    return hasCases(found) ? [] : { name, ...found };
+  });
+  return {
+    failures: failures.toSorted((a, b) => Number(b.variant === undefined) - Number(a.variant === undefined)),
+    skipped,
+  };
+}
+
+function requireDistinct(entries: readonly Entry[]): void {
+  const twice = entries.find(({ name }, index) => entries.findIndex((one) => one.name === name) < index);
+  if (twice)
+    throw usage(`disaster: "${twice.name}" is listed twice`, 'Remove or rename one of the two entries.');
+}
+
+function planNamed(drill: JobDrill, entry: Entry): PlannedFailure[] {
+  const { name } = entry;
+  const found = isNamed(name) ? CASES[name](drill) : undefined;
+  if (!found || !hasCases(found)) throw refuse(drill, name, found);
+  const parts = found.map(({ of }) => of && toNamePart(of));
+  return found.map((one, index) => {
+    // `./data` and `data` may both be targets.
+    const part = parts.indexOf(parts[index]) < index ? `${parts[index]}-${index + 1}` : parts[index];
+    const variant = name === 'total-loss' ? undefined : [name, part ?? []].flat().join('.');
+    return { ...one, name, variant, objectives: objectivesOf(entry) };
+  });
+}
+
+const toNamePart = (name: string): string =>
+  name
+    .toLowerCase()
+    .match(/[a-z0-9]+/g)
+    ?.join('-') ?? 'data';
+
+function refuse(drill: JobDrill, name: string, why: Omit<SkippedFailure, 'name'> | undefined): Error {
+  const applying = FAILURE_NAMES.filter((one) => hasCases(CASES[one](drill)));
+  const meant = why ? undefined : nearestName(name, ['all', ...FAILURE_NAMES]);
+  return usage(
+    why
+      ? `disaster: ${name} does not apply, because ${why.reason}`
+      : `disaster: there is no failure named "${name}"`,
+    [
+      ...(meant ? [`Did you mean "${meant}"?`] : []),
+      ...(why?.line ? [`To make it apply, set \`${why.line}\` in the drill.`] : []),
+      `These apply to this application: ${applying.join(', ')}. \`all\` selects them.`,
+    ].join(' '),
+  );
+}
+
+function planAccident({ read, layout }: JobDrill, entry: Entry & Accident): PlannedFailure {
+  const { name } = entry;
+  if (name === 'all' || isNamed(name))
+    throw usage(
+      `disaster: "${name}" is the name of a built-in failure, so it can't have a \`command\``,
+      'Give your own accident another name.',
+    );
+  findService(entry.in, read.stacks, 'disaster.in');
+  groupsOf(layout, [entry.restore].flat(), 'disaster.restore');
+  return { name, variant: name, label: name, failure: accident(entry), objectives: objectivesOf(entry) };
+}

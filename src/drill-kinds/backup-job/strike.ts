@@ -1,0 +1,117 @@
+// Causes the failure of a backup job drill, and proves that it took effect.
+import type { OnSwarm, RestoreRecorder } from '../../drill/job-plan.ts';
+import { runCheck } from '../../drill/run-check.ts';
+import type { Swarm } from '../../lab/swarm/swarm.ts';
+import type { Aftermath, ProofRow } from '../../model/disaster.ts';
+import { releaseOn } from '../../pipeline/deploy/deploy.ts';
+import { deploymentOf } from '../../pipeline/deploy/deployment.ts';
+import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import { survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
+import { saveServers, type SavingServer } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
+import { findMovable, type Movable } from '../../pipeline/verify/baseline/job/placement.ts';
+import { readSnapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
+import { reportFact, step, withoutFacts } from '../../support/trace.ts';
+import type { Seeded } from './deploy-seeded.ts';
+import { DrilledApp } from './drilled-app.ts';
+import type { JobDrill } from './read-job.ts';
+import { Recovery } from './recovery/recovery.ts';
+import type { PlannedFailure } from './select-failures.ts';
+import type { TakenBackup } from './take-backup.ts';
+
+/** The application after the disaster. */
+export interface Struck extends OnSwarm, Prepared {
+  readonly failure: PlannedFailure;
+  readonly app: DrilledApp;
+  readonly recovery: Recovery;
+  /** What the failure's `disaster` has returned. */
+  readonly aftermath: unknown;
+  readonly lastMarker: string;
+  /** The subjects of the checks that failed right after a disaster without a proof of its own. */
+  readonly damaged: readonly string[];
+}
+
+interface Prepared {
+  readonly movable: readonly Movable[];
+  readonly saving: readonly SavingServer[];
+}
+
+interface Context {
+  readonly drill: JobDrill;
+  readonly seeded: Seeded;
+  readonly backup: TakenBackup;
+  readonly recorder: RestoreRecorder;
+  readonly lastMarker: string;
+}
+
+export async function strike(failure: PlannedFailure, context: Context): Promise<Aftermath<Struck>> {
+  const { drill, seeded, backup, recorder, lastMarker } = context;
+  const isTotal = failure.name === 'total-loss';
+  const prepared = isTotal
+    ? { movable: [], saving: [] }
+    : await step('prepare the failure', () => prepare(context), { harness: true });
+  const containers = isTotal ? [] : await inspectContainers(seeded.session);
+  const recovery = new Recovery(drill, seeded, backup, { containers, recorder });
+  const app = new DrilledApp(recovery);
+  const aftermath = await failure.failure.disaster(app);
+  const damage = hasProof(aftermath)
+    ? undefined
+    : await step('look for the damage', () => findDamage(context), { harness: true });
+  const struck = {
+    ...prepared,
+    failure,
+    app,
+    recovery,
+    aftermath,
+    lastMarker,
+    damaged: damage?.map(({ id }) => id) ?? [],
+    get swarm(): Swarm {
+      return app.swarm;
+    },
+  };
+  return {
+    proof: hasProof(aftermath) ? aftermath.proof : damage?.length ? damage : [UNHARMED],
+    survivors: struck,
+  };
+}
+
+const hasProof = (returned: unknown): returned is Aftermath<unknown> =>
+  Array.isArray((returned as Partial<Aftermath<unknown>> | undefined)?.proof);
+
+const INTACT = 'as in the baseline';
+const UNHARMED: ProofRow = {
+  what: 'any row or file of the baseline',
+  id: 'data',
+  before: INTACT,
+  after: INTACT,
+};
+
+/** The lab has put each service on the node of its data. From now on Swarm may move those that it could move in production. */
+async function prepare({ drill, seeded: { session, data } }: Context): Promise<Prepared> {
+  const movable = orchestratorOf(session).hasNodes ? findMovable(session, drill.layout.mounts) : [];
+  const names = movable.map(({ service }) => service.fullName);
+  if (names.length > 0) await withoutFacts(() => releaseOn(session, names, new Map()));
+  // The stacks may never be deployed again.
+  reportFact({ event: 'adapted', differences: await deploymentOf(session).describeChanges() });
+  return { movable, saving: await saveServers(session, data) };
+}
+
+async function findDamage({ seeded: { session, data }, backup, lastMarker }: Context): Promise<ProofRow[]> {
+  const restored = await readSnapshot(session, data);
+  const rows: ProofRow[] = [];
+  for (const check of survivorChecks({
+    ...backup,
+    dropped: () => [],
+    restored,
+    survivors: { lastMarker, isDamaged: () => true },
+  })) {
+    const { subject = '' } = check;
+    const { result, mismatched } = await withoutFacts(() => runCheck(check));
+    const isUnreadable =
+      result === 'unproven' && [...restored.servers.values()].some((one) => one instanceof Error);
+    const after = isUnreadable ? 'unreadable' : `${mismatched} lost or changed`;
+    if (result === 'fail' || isUnreadable)
+      rows.push({ what: `data of ${subject}`, id: subject, before: INTACT, after });
+  }
+  return rows;
+}

@@ -1,0 +1,40 @@
+// Deletes what is in the directories of a node, such as the sources of bind mounts.
+import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import type { Node } from '../../lab/swarm/node/node.ts';
+import type { Swarm } from '../../lab/swarm/swarm.ts';
+import type { Aftermath } from '../../model/disaster.ts';
+import { causeFailure } from './cause.ts';
+
+/** A file is truncated: a service can't start without one that it mounts. */
+const DELETE =
+  'for path; do if test -d "$path"; then find "$path/" -mindepth 1 -delete; else : >"$path"; fi; done';
+/** A service that starts again creates files of the same names, so the proof is when each was created. */
+const LOOK =
+  'if test -d "$0"; then find "$0/" -mindepth 1 -maxdepth 1 -exec stat -c "%n %i %w" {} + | sort; else cat "$0"; fi | cksum';
+
+/** Removes the containers that mount the directories, and deletes everything in them. */
+export const emptyDirectories = (
+  swarm: Swarm,
+  node: Node,
+  paths: readonly string[],
+): Promise<Aftermath<Swarm>> =>
+  causeFailure({
+    name: `empty ${paths.join(', ')} on ${node.name}`,
+    survivors: swarm,
+    witnesses: paths.map((path) => ({
+      what: `${path} on ${node.name}`,
+      id: path,
+      look: async () => ({ state: describe(await node.exec(['sh', '-c', LOOK, path])) }),
+    })),
+    async cause() {
+      const { containers } = node.engine;
+      for (const { Id } of await containers.list({ filters: { volume: paths } }))
+        await ignoreNotFound(containers.remove(Id, { keepVolumes: true }));
+      await node.exec(['sh', '-euc', DELETE, 'sh', ...paths]);
+    },
+  });
+
+function describe(printed: string): string {
+  const [checksum, bytes] = printed.trim().split(' ');
+  return bytes === '0' ? 'empty' : `has entries with the checksum ${checksum}`;
+}

@@ -1,0 +1,37 @@
+// A new user installs the package, adds `disaster: all` to the example, and then the nodes that the output suggests.
+import { appendFile, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { InstalledPackage } from '../support/installed-package.ts';
+
+const RESTORED = {
+  example: ['db', 'uploads'],
+  'example.data-node-lost.manager-2': ['db', 'uploads'],
+  'example.volume-removed.db': ['db'],
+  'example.volume-removed.uploads': ['uploads'],
+  'example.power-cut': [],
+  'example.manager-lost': [],
+  'example.quorum-lost': [],
+  'example.node-cut-off': [],
+  'example.stack-removed': [],
+};
+
+test('the example recovers from every failure, and restores only what is lost', async () => {
+  await using project = await InstalledPackage.inEmptyDirectory('tarball');
+  const file = join(project.home, 'drills/example.drill.yml');
+  await project.swarmDrill('init', '--example');
+  await appendFile(file, 'disaster: all\n');
+  const [, line] = /set `(nodes: .+?)`/.exec((await project.swarmDrill('validate', 'example')).stdout) ?? [];
+  await appendFile(file, `${line}\n`);
+
+  const { exitCode, stdout, stderr } = await project.swarmDrill('run', 'example');
+  expect(exitCode, stdout + stderr).toBe(0);
+  for (const [drill, restored] of Object.entries(RESTORED)) {
+    const report = JSON.parse(
+      await readFile(join(project.home, 'reports/latest', drill, 'report.json'), 'utf8'),
+    ) as Report;
+    expect(report.artifacts.map(({ name }) => name).toSorted(), drill).toEqual(restored);
+    expect(report.actual.lostWrites, drill).toBe(restored.length > 0 ? 2 : 0);
+  }
+});

@@ -1,0 +1,55 @@
+// Failures and recoveries as functions: two new scenarios, and recoveries with a mistake.
+import { expect } from 'vitest';
+import { green, red, testVariants } from './support/variants.ts';
+
+const THREE_MANAGERS = { managers: 3 };
+const DROP = `app.run('db', 'psql -U shop -c "DROP TABLE orders"')`;
+
+await testVariants({
+  'two-accidents': {
+    fields: {},
+    code: `async disaster(app) { await app.run('web', 'rm -r /uploads/invoices'); await ${DROP}; },
+      recover: (app) => app.restore(['db', 'uploads'])`,
+    expected: { '': green('db', 'uploads') },
+  },
+  'full-disk': {
+    fields: {
+      nodes: { managers: 1, workers: 1, limitedDisks: { 'worker-1': { part: 'swarm', bytes: 200e6 } } },
+    },
+    code: `disaster: async (app) => lib.disasters.combine(
+        await lib.disasters.fillDisk(app.swarm, app.nodeOf('db')),
+        await lib.disasters.destroyNodes(app.swarm, app.nodeOf('db')),
+      ),
+      async recover(app) { await lib.recoveries.replaceLostNodes(app.swarm); await app.restore(app.targetsOn(app.nodeOf('db'))); }`,
+    expected: { '': green('db', 'uploads') },
+  },
+  'rolls-back': {
+    fields: {},
+    code: `disaster: (app) => ${DROP},
+      async recover(app) {
+        await app.restore('db');
+        await app.run('web', 'tar -xzf - -C /uploads', { input: Buffer.from(await app.run('backup', 'base64 /backups/uploads-*'), 'base64') });
+      }`,
+    expected: { '': red('data-rolled-back', { subject: 'volume uploads' }) },
+  },
+  'damages-afterwards': {
+    fields: {},
+    code: `disaster: (app) => ${DROP}, async recover(app) { await app.restore('db'); await ${DROP}; }`,
+    expected: { '': red('table-missing', { table: 'orders' }) },
+  },
+  'not-replaced': {
+    fields: { nodes: THREE_MANAGERS, disaster: 'manager-lost' },
+    code: 'recover: async () => undefined',
+    expected: { '.manager-lost': red('nodes-not-recovered', { nodes: ['manager-1'] }) },
+  },
+  'not-forced': {
+    fields: { nodes: THREE_MANAGERS, disaster: 'quorum-lost' },
+    code: 'recover: (app) => lib.recoveries.replaceLostNodes(app.swarm)',
+    expected: {
+      '.quorum-lost': {
+        verdict: 'not-recovered',
+        more: ({ reason }) => expect(reason).toMatch(/does not have a leader|quorum/),
+      },
+    },
+  },
+});

@@ -1,0 +1,27 @@
+import type { found } from '../../../../../../src/pipeline/verify/baseline/job/wording.ts';
+import type { Samples } from '../../../../../support/findings.ts';
+
+const db = { service: 'db', at: 'deploy/shop.yml, line 3' };
+const cache = { service: 'sessions', at: 'deploy/shop.yml, line 20' };
+const placed = { ...db, volume: 'data', home: 'manager-1', node: 'worker-1', isBackup: false };
+const elsewhere = { mount: 'volume uploads', node: 'worker-1', jobNode: 'manager-1' };
+
+export const samples: Samples<typeof found> = {
+  'started-on-empty-volume': [placed],
+  'may-start-on-empty-volume': [placed, { ...placed, service: 'backup', isBackup: true }],
+  'anonymous-volume-lost': [{ ...db, path: '/var/lib/postgresql/data' }],
+  'not-restarted': [
+    { ...db, isProject: true },
+    { ...db, isProject: false },
+  ],
+  'job-on-other-node': [{ ...elsewhere, service: 'backup', at: 'deploy/shop.yml, line 12' }, elsewhere],
+  'nodes-not-recovered': [{ nodes: ['manager-2', 'manager-3'] }],
+  'data-not-survived': [
+    { subject: 'database shop', names: ['orders'], total: 1 },
+    { subject: 'volume uploads', names: [], total: 0 },
+  ],
+  'data-rolled-back': [{ subject: 'volume uploads' }],
+  'saves-too-rarely': [{ ...cache, interval: 3600, rpo: 300 }],
+  'saves-periodically': [{ service: 'sessions', interval: 3600 }],
+  'never-saves': [cache],
+};
