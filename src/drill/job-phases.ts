@@ -5,9 +5,10 @@ import type { Site } from '../lab/swarm/site.ts';
 import type { JobPlan, OnSwarm, RestoreRecorder } from './job-plan.ts';
 import type { Parts } from './parts.ts';
 import { enterPhase, recordDisaster, runChecks } from './phases.ts';
+import { startRto } from './rto.ts';
 import type { RunContext } from './runtime.ts';
 import { noteServiceLogs } from './service-logs.ts';
-import { provisionNodes, recordTopology, startNodes } from './start-nodes.ts';
+import { provision, recordTopology, startNodes } from './start-nodes.ts';
 import { collectLogs } from './teardown.ts';
 import { writerTo } from './writes/writer.ts';
 
@@ -35,7 +36,7 @@ export async function runJobPhases(run: RunContext<JobPlan>, parts: Parts): Prom
 async function runUntilDisaster(run: RunContext<JobPlan>) {
   const { plan } = run.drill;
   const writer = writerTo(run.journal);
-  const swarm = await provisionNodes(run);
+  const { swarm } = await provision(run);
 
   enterPhase(run, 'seed');
   const seeded = await plan.deploy(swarm, run.scope);
@@ -75,8 +76,9 @@ const recorderOf = ({ journal, runtime, drill }: RunContext, site: Site): Restor
 
 async function recover(run: RunContext<JobPlan>, survivors: OnSwarm): Promise<void> {
   enterPhase(run, 'restore');
+  const withinRto = startRto();
   try {
-    await run.drill.plan.recover(survivors);
+    await withinRto(() => run.drill.plan.recover(survivors));
   } catch (error) {
     await noteServiceLogs(survivors.swarm);
     throw error;

@@ -11,6 +11,8 @@ import { DrillError, causesOf } from '../support/errors.ts';
 import { waitUntil, writtenOr } from '../support/poll.ts';
 import { step } from '../support/trace.ts';
 import type { Inventory } from '../lab/swarm/inventory.ts';
+import type { Site } from '../lab/swarm/site.ts';
+import type { Vault } from '../lab/vault/vault.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import {
   acknowledgedWritesPresent,
@@ -119,24 +121,9 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
 const restoreCommandOf = (drill: string, at: string | undefined): string =>
   `${programFrom(process.cwd())} ${commandLine(['restore', drill, ...(at === undefined ? [] : ['--at', at])])}`;
 
-/** Opens the site and the vault, and starts the swarm. */
-export async function provision(run: RunContext<Plan>) {
-  const { drill, runtime, journal, scope } = run;
-  enterPhase(run, 'provision');
-  const site = await step('create the network of the nodes', () =>
-    runtime.openSite(drill.name, scope, drill.plan.engineVersion ?? run.options.engineVersion),
-  );
-  run.site = site;
+export function openVault({ drill, runtime, journal, scope }: RunContext<Plan>, site: Site): Promise<Vault> {
   const onArtifact = (artifact: ArtifactFact): void => journal.write({ event: 'artifact', artifact });
-  const [swarm, vault] = await Promise.all([
-    runtime.startSwarm(site, drill.plan.topology, drill.plan.addressPool),
-    step('open the vault', () => runtime.openVault(site, scope, onArtifact, drill.plan.vault)),
-  ]);
-  journal.write({
-    event: 'environment',
-    environment: await step('record the environment', () => runtime.environment(), { harness: true }),
-  });
-  return { site, swarm, vault };
+  return step('open the vault', () => runtime.openVault(site, scope, onArtifact, drill.plan.vault));
 }
 
 /** Deploys and fills the workload, writes the early sentinel, and records what must be true again after the restore. */

@@ -1,5 +1,6 @@
 // The RTO that is in force, and how long it lets a restored service take to start.
 import { formatSeconds, minutes, monotonic, type Seconds, seconds } from '../support/clock.ts';
+import { withRtoDeadline } from '../support/poll.ts';
 import { scaled } from '../support/timeout-scale.ts';
 import { currentRun } from './current-run.ts';
 
@@ -21,6 +22,13 @@ export interface Deadline {
 export function effectiveRto(written?: Seconds): Seconds | undefined {
   const run = currentRun();
   return run ? (run.options.objectives.rto ?? run.drill.plan.objectives.rto) : written;
+}
+
+/** Call it right after the disaster. In what it runs, a wait for something that is still starting goes on until the RTO is over. */
+export function startRto(): <T>(body: () => Promise<T>) => Promise<T> {
+  const rto = effectiveRto();
+  const deadline = rto === undefined ? 0 : monotonic() + rto;
+  return (body) => withRtoDeadline(deadline, body);
 }
 
 /** Returns how long one step of a recovery may take. The result is scaled already. */

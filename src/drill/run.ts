@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { engineStopped, explainBreakdown } from '../support/breakdown.ts';
-import { seconds, utcNow, monotonic } from '../support/clock.ts';
+import { seconds, utcNow } from '../support/clock.ts';
 import { describeError, DrillError, hintOf, reasonOf } from '../support/errors.ts';
 import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
@@ -18,7 +18,7 @@ import {
   runBackup,
   runDisaster,
   observeOutage,
-  provision,
+  openVault,
   recordPlan,
   requireHandled,
   runRestore,
@@ -28,15 +28,15 @@ import {
 } from './phases.ts';
 import type { AnyPlan, Drill, Plan } from './plan.ts';
 import { reasonsOfError } from './publish-reasons.ts';
-import { effectiveRto } from './rto.ts';
+import { startRto } from './rto.ts';
 import type { RunContext, RunOptions, Runtime } from './runtime.ts';
 import { openSpare } from './spare.ts';
+import { provision } from './start-nodes.ts';
 import { runStoredPhases } from './stored-phases.ts';
 import { tearDown } from './teardown.ts';
 import { writerTo } from './writes/writer.ts';
 import { finishContinuousWrites, followSurvivors, startContinuousWrites } from './writes/around-disaster.ts';
 import { scaled, withScaleHint } from '../support/timeout-scale.ts';
-import { withRtoDeadline } from '../support/poll.ts';
 
 /**
  * Runs the drill to its end, also after a failure; all its facts are in `options.dir/journal.jsonl` then.
@@ -120,8 +120,7 @@ async function runPhases(run: RunContext<Plan>, parts: Parts): Promise<void> {
   const { journal } = run;
   const lost = await parts.reach('lab', journal, () => runUntilDisaster(run));
   const { site, kept, survivors, continuous, writer, ...compared } = lost;
-  const rto = effectiveRto();
-  const deadline = rto === undefined ? 0 : monotonic() + rto;
+  const withinRto = startRto();
   const recover = async () => {
     await using _writing = continuous;
     const restoring = await runRestore(run, { site, kept, survivors });
@@ -130,14 +129,18 @@ async function runPhases(run: RunContext<Plan>, parts: Parts): Promise<void> {
     await finishContinuousWrites(run, continuous);
     return restoring;
   };
-  const restored = await parts.reach('recovery', journal, () => withRtoDeadline(deadline, recover));
+  const restored = await parts.reach('recovery', journal, () => withinRto(recover));
   const writes = { made: writer.acknowledged, continuous };
-  await withRtoDeadline(deadline, () => verifyRestore(run, { restored, writes, ...compared }));
+  await withinRto(() => verifyRestore(run, { restored, writes, ...compared }));
 }
 
 async function runUntilDisaster(run: RunContext<Plan>) {
   const writer = writerTo(run.journal);
-  const { site, swarm, vault } = await provision(run);
+  const { swarm, opened } = await provision(run, async (site) => ({
+    site,
+    vault: await openVault(run, site),
+  }));
+  const { site, vault } = opened;
   const { seeded, sentinel, baseline } = await seedAndRecordBaseline(run, swarm, writer);
   const { kept, recorded, vaultChecks } = await runBackup(run, { swarm, vault, seeded, sentinel });
   const lateSentinel = await runDrift(run, { swarm, seeded, writer });

@@ -7,7 +7,7 @@ import { enterPhase, runChecks } from './phases.ts';
 import type { BackupPlan } from './stored-plan.ts';
 import type { RunContext } from './runtime.ts';
 import { noteServiceLogs } from './service-logs.ts';
-import { provisionNodes, recordTopology } from './start-nodes.ts';
+import { provision, recordTopology } from './start-nodes.ts';
 
 export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts): Promise<void> {
   const { journal } = run;
@@ -44,7 +44,7 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   );
   await recordForecast(run, found);
 
-  const swarm = await provisionNodes(run);
+  const { swarm } = await provision(run);
 
   enterPhase(run, 'disaster');
   journal.write({ event: 'proof', rows: await plan.prepare({ swarm, found }) });

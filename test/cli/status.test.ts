@@ -78,7 +78,7 @@ test.for([
   async ([verdict, reason, isPointed]) => {
     await using reports = await reportsWith(night(HOUR_AGO, [drillResult({ verdict, reason })]));
     const { stdout } = await swarmDrill('status', '--reports', reports.path);
-    expect(stdout.includes('follow the advice in the report of its run')).toBe(isPointed);
+    expect(stdout.includes('follow the advice in its report')).toBe(isPointed);
   },
 );
 

@@ -124,7 +124,7 @@ const SLOWER_HINT =
   'Find the slow phase in the reports. If the slowdown is expected, save a new baseline for all drills with `swarm-drill history --save-baseline`, using the same --reports and --baseline';
 
 const NOT_RECOVERED_HINT =
-  'For each drill that did not recover, follow the advice in the report of its run: <run>/index.html in the reports directory.';
+  'For each drill that did not recover, follow the advice in its report: <run>/<drill>/report.html in the reports directory.';
 
 const HEADLINES = {
   0: 'status: ok. All drills recovered, and none is overdue',
