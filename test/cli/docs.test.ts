@@ -80,12 +80,12 @@ test('the TypeScript of the pages compiles against the public entries', { timeou
 /** What the calls in the tables of the reference use. */
 const AROUND_CALLS = `
 import { disasters, operator, recoveries, seconds, stack, type DeployedStacks, type Kept } from 'swarm-drill';
-import type { Inventory, Site, StackData, Swarm } from 'swarm-drill';
+import type { DrilledApp, Inventory, Site, StackData, Swarm } from 'swarm-drill';
 import type { Volume } from 'swarm-drill/workload';
 declare const swarm: Swarm, survivors: Swarm, site: Site, volume: Volume, uploads: Kept<Volume, void>;
 declare const authority: disasters.CertificateAuthority, sources: recoveries.DeclaredSources<unknown>;
 declare const { volumes, databases }: Required<StackData>, loses: [], strict: boolean, isRebuilt: boolean, command: string;
-declare const run: string, place: { '/srv/uploads': typeof uploads }, app: DeployedStacks;
+declare const run: string, place: { '/srv/uploads': typeof uploads }, app: DeployedStacks & Omit<DrilledApp, keyof DeployedStacks>;
 declare const baseline: Awaited<ReturnType<typeof app.contents>> & { readonly inventory: Inventory };
 const shop = await stack({ shop: '../deploy/shop.yml' });
 `;

@@ -31,7 +31,7 @@ test('the example recovers from every failure, and restores only what is lost', 
     const report = JSON.parse(
       await readFile(join(project.home, 'reports/latest', drill, 'report.json'), 'utf8'),
     ) as Report;
-    expect(report.artifacts.map(({ name }) => name).toSorted(), drill).toEqual(restored);
+    expect(report.artifacts.map(({ name }) => name.split(': ')[0]).toSorted(), drill).toEqual(restored);
     expect(report.actual.lostWrites, drill).toBe(restored.length > 0 ? 2 : 0);
   }
 });

@@ -1,10 +1,14 @@
 // What the functions of a failure can do with the application, in addition to commands, HTTP and SQL.
+import { recoveryLimit } from '../../drill/rto.ts';
+import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import type { Node } from '../../lab/swarm/node/node.ts';
 import type { Aftermath } from '../../model/disaster.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
+import { awaitRunning } from '../../pipeline/deploy/running.ts';
 import { homeOf } from '../../pipeline/deploy/session.ts';
 import type { Names } from '../../pipeline/destroy/objects.ts';
 import type { Targets } from '../../pipeline/destroy/targets.ts';
+import { minutes } from '../../support/clock.ts';
 import { groupsOf, joinGroups } from './layout.ts';
 import type { Recovery } from './recovery/recovery.ts';
 import { removeData, removeStacks } from './remove-data.ts';
@@ -17,6 +21,21 @@ export class DrilledApp extends RunningApp {
   constructor(recovery: Recovery) {
     super(() => recovery.session);
     this.#recovery = recovery;
+  }
+
+  /** Runs a command in a container of the service, and first waits for one: a recovery may just have started it. @returns its standard output */
+  override async run(
+    service: string,
+    command: string | readonly string[],
+    options: ExecOptions = {},
+  ): Promise<string> {
+    const facts = this.service(service);
+    const isRunning = await this.swarm.taskContainer(facts.fullName).then(
+      () => true,
+      () => false,
+    );
+    if (!isRunning) await awaitRunning(this.swarm, [facts], { limit: recoveryLimit(), patience: minutes(1) });
+    return await super.run(service, command, options);
   }
 
   /** Returns the name of the node that has the data of the service, also after that node is lost. @throws DrillError `usage` */

@@ -4,14 +4,13 @@ import { runCheck } from '../../drill/run-check.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Aftermath, ProofRow } from '../../model/disaster.ts';
 import { releaseOn } from '../../pipeline/deploy/deploy.ts';
-import { deploymentOf } from '../../pipeline/deploy/deployment.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import { survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
 import { saveServers, type SavingServer } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
 import { findMovable, type Movable } from '../../pipeline/verify/baseline/job/placement.ts';
 import { readSnapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
-import { reportFact, step, withoutFacts } from '../../support/trace.ts';
+import { step, withoutFacts } from '../../support/trace.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { DrilledApp } from './drilled-app.ts';
 import type { JobDrill } from './read-job.ts';
@@ -91,8 +90,6 @@ async function prepare({ drill, seeded: { session, data } }: Context): Promise<P
   const movable = orchestratorOf(session).hasNodes ? findMovable(session, drill.layout.mounts) : [];
   const names = movable.map(({ service }) => service.fullName);
   if (names.length > 0) await withoutFacts(() => releaseOn(session, names, new Map()));
-  // The stacks may never be deployed again.
-  reportFact({ event: 'adapted', differences: await deploymentOf(session).describeChanges() });
   return { movable, saving: await saveServers(session, data) };
 }
 

@@ -46,7 +46,7 @@ export const red = (code: string, params?: Fields): Expected => ({
 export const green = (...restored: string[]): Expected => ({
   verdict: 'recovered',
   more({ artifacts, actual }) {
-    expect(artifacts.map(({ name }) => name).toSorted()).toEqual(restored);
+    expect(artifacts.map(({ name }) => name.split(': ')[0]).toSorted()).toEqual(restored);
     expect(actual.lostWrites).toBe(restored.length > 0 ? 2 : 0);
   },
 });

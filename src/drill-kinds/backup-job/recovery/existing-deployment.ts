@@ -89,6 +89,15 @@ export async function deployAgain(session: Session, externals: readonly ReadValu
   return true;
 }
 
+/** Returns what an operator types to restore. @param only the targets, unless it is everything on empty nodes */
+export function restoreCommand({ swarm }: Session, only?: readonly string[]): StepOptions {
+  const options = only ? ` ${commandLine(only.flatMap((name) => ['--only', name]))} --set-aside` : '';
+  return operatorCommand(
+    swarm.managers[0] ?? { name: 'the machine' },
+    `swarm-drill restore <drill of your stored backup>${options}`,
+  );
+}
+
 /** Returns what an operator types to start everything. */
 export function startCommand({ swarm, stacks }: Session): StepOptions {
   const lines = stacks.map(({ name, files, project }) =>

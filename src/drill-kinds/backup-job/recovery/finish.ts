@@ -1,6 +1,7 @@
 // After the recovery of a failure that some nodes have survived: waits until the swarm has settled.
 import { recoveryLimit } from '../../../drill/rto.ts';
 import { releaseServices } from '../../../pipeline/deploy/deploy.ts';
+import { deploymentOf } from '../../../pipeline/deploy/deployment.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import type { Session } from '../../../pipeline/deploy/session.ts';
 import { requireRestarted } from '../../../pipeline/verify/baseline/job/restarts.ts';
@@ -10,7 +11,7 @@ import { adviceOf } from '../../../model/finding.ts';
 import { minutes } from '../../../support/clock.ts';
 import { finding } from '../../../support/errors.ts';
 import { waitUntil } from '../../../support/poll.ts';
-import { operatorCommand, step, withoutFacts } from '../../../support/trace.ts';
+import { operatorCommand, reportFact, step, withoutFacts } from '../../../support/trace.ts';
 import type { Recovery } from './recovery.ts';
 
 /** @throws DrillError a finding, if a node or a service will not come back */
@@ -18,6 +19,8 @@ export async function finishRecovery(recovery: Recovery): Promise<void> {
   if (recovery.whole) return;
   const { session } = recovery;
   await requireAllNodes(session);
+  // A restore on new nodes reports these as it deploys.
+  reportFact({ event: 'adapted', differences: await deploymentOf(session).describeChanges() });
   await recovery.prepareNodes();
   const { swarm } = session;
   const [machine] = swarm.managers;

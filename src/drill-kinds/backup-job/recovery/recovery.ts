@@ -6,10 +6,12 @@ import {
   type StackContainer,
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { usage } from '../../../support/errors.ts';
+import { step } from '../../../support/trace.ts';
 import type { Seeded } from '../deploy-seeded.ts';
 import { joinGroups, type TargetGroup } from '../layout.ts';
 import type { JobDrill } from '../read-job.ts';
 import type { TakenBackup } from '../take-backup.ts';
+import { restoreCommand } from './existing-deployment.ts';
 import { prepareReplacements, replaceNodes } from './replace-nodes.ts';
 import { restoreAll, type RestoredWhole } from './restore-all.ts';
 import { type RestoredGroup, restoreGroup } from './restore-group.ts';
@@ -77,7 +79,13 @@ export class Recovery {
       );
     await this.replaceNodes();
     if (!groups && isAllLost) {
-      this.whole = await restoreAll(this.session.swarm, this.backup, this.#recorder);
+      const restore = (): Promise<RestoredWhole> =>
+        restoreAll(this.session.swarm, this.backup, this.#recorder);
+      // Only a drill with `disaster` lists the commands of its recovery, and a runbook has its own.
+      const isListed = read.drill.disaster !== undefined && !read.runbook;
+      this.whole = await (isListed
+        ? step('restore everything', restore, restoreCommand(this.session))
+        : restore());
       this.session = this.whole.stacks.session;
       return;
     }

@@ -19,7 +19,8 @@ export async function replaceNodes(session: Session): Promise<void> {
   const lost = nodes.nodes.filter(({ name }) => !swarm.nodes.some((node) => node.name === name));
   if (lost.length === 0) return;
   if (swarm.managers.length === 0) return createSwarm(session, lost);
-  if (swarm.managers.length * 2 <= nodes.topology.managers) await forceNewCluster(swarm);
+  if (swarm.managers.length * 2 <= nodes.topology.managers)
+    await step('recover from the lost quorum', () => forceNewCluster(swarm));
   else
     await step('wait for a leader', () =>
       waitUntil('a leader', async () => ({ done: await swarm.members() }), { limit: minutes(2) }),

@@ -1,6 +1,8 @@
 // Restores some targets with the code of `swarm-drill restore --only`, on nodes that have other data.
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
 import { recoveryLimit } from '../../../drill/rto.ts';
+import { emptyVolume } from '../../../lab/containers/empty-volume.ts';
+import { isBindMount } from '../../../lab/containers/volume.ts';
 import { deploymentOf } from '../../../pipeline/deploy/deployment.ts';
 import { emptyMount } from '../../../pipeline/deploy/empty-mount.ts';
 import type { ReadValue } from '../../../pipeline/deploy/externals.ts';
@@ -17,12 +19,11 @@ import {
   type StackContainer,
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { findAffected, findUntouched } from '../../../project/drill-file/affected-services.ts';
-import { commandLine } from '../../../support/program/shell.ts';
-import { operatorCommand, step } from '../../../support/trace.ts';
+import { step } from '../../../support/trace.ts';
 import { sessionOn } from '../../stored-backup/restore-backup.ts';
 import type { TargetGroup } from '../layout.ts';
 import type { TakenBackup } from '../take-backup.ts';
-import { deployAgain, existingDeployment, startCommand } from './existing-deployment.ts';
+import { deployAgain, existingDeployment, restoreCommand, startCommand } from './existing-deployment.ts';
 import { nameLostData, readBeforeStart } from './restore-all.ts';
 
 /** Targets that were restored on a swarm that has other data. */
@@ -52,17 +53,14 @@ export async function restoreGroup(
   group: TargetGroup,
   context: Context,
 ): Promise<Omit<RestoredGroup, 'group'>> {
-  const { swarm } = session;
   const isRedeployed = await deployAgain(session, context.externals);
-  const manager = swarm.managers[0] ?? { name: 'the machine' };
-  const only = commandLine(group.names.flatMap((name) => ['--only', name]));
   const restored =
     group.names.length === 0
       ? NOTHING
       : await step(
           `restore ${group.names.join(', ')}`,
           () => replaceData(session, group, context),
-          operatorCommand(manager, `swarm-drill restore <drill of your stored backup> ${only} --set-aside`),
+          restoreCommand(session, group.names),
         );
   if (isRedeployed)
     await step(
@@ -124,7 +122,11 @@ function narrow(
 
 async function empty(session: Session, { mounts }: TargetGroup): Promise<void> {
   const { swarm, stacks, ofProject = [], restoredFiles: restored = [] } = session;
-  for (const copy of await locateCopies(session, mounts)) await emptyMount(copy);
+  // Stopped containers of a project still count as users of their volumes, and have to stay.
+  for (const copy of await locateCopies(session, mounts))
+    await (orchestratorOf(session).reusesContainers && !isBindMount(copy)
+      ? emptyVolume(copy)
+      : emptyMount(copy));
   // The project's own files in those directories come back with it. Those in other directories stay as they are.
   const inside = ofProject.filter(({ path }) =>
     mounts.some(({ source }) => `${path}/`.startsWith(`${source}/`)),

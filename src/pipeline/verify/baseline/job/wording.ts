@@ -74,7 +74,7 @@ export const found = defineFindings({
     advice: 'Set `rpo` to have the drill judge that',
   }),
   'never-saves': ({ service, at }: OfService) => ({
-    text: `${service} never saves its data to disk, so a crash loses all of it (${at})`,
+    text: `${service} has no setting that saves a single change to disk, so a crash may lose all its data (${at})`,
     advice: `Start the server with \`--appendonly yes\`. If it is a cache, add \`${service}: { empty: <reason> }\` to \`restore\``,
   }),
 });
