@@ -46,7 +46,44 @@ const withStore = (options: string, rpo: string | undefined, expected: Variant['
   expected,
 });
 
+const inPython = (code: string) => ({
+  in: 'web',
+  command: ['python3', '-c', `import sqlite3; db = sqlite3.connect('/uploads/app.db'); ${code}`],
+});
+
+const STORE = withStore('', undefined, {});
+
 await testVariants({
+  'store-restored': {
+    ...STORE,
+    fields: {
+      ...STORE.fields,
+      disaster: { name: 'flushed', in: 'sessions', command: 'valkey-cli flushall', restore: 'sessions' },
+    },
+    expected: { '.flushed': green('sessions') },
+  },
+  // Restoring the database file alone would leave its volume half old and half new.
+  'shared-volume': {
+    stack: changing({ web: { volumes: ['uploads:/uploads', '/mnt/backups:/backups'] } }),
+    fields: {
+      ...AS_PROJECT,
+      seed: [
+        inPython("db.executescript('CREATE TABLE tags (name); INSERT INTO tags VALUES (1)')"),
+        { in: 'db', sql: '../example/fixtures/shop.sql' },
+      ],
+      backup: [
+        { in: 'backup', command: 'sh /backup.sh' },
+        inPython('db.execute("VACUUM INTO \'/backups/app.db\'")'),
+      ],
+      restore: {
+        db: { postgres: '/shop-*.sql' },
+        uploads: { files: '/uploads-*.tar.gz' },
+        web: { sqlite: '/app.db', at: '/uploads/app.db' },
+      },
+      disaster: { name: 'dropped', ...inPython("db.execute('DROP TABLE tags')"), restore: 'web' },
+    },
+    expected: { '.dropped': green('uploads', 'web') },
+  },
   project: {
     stack: (stack) => {
       RESTARTING(stack);

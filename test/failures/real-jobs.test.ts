@@ -3,7 +3,7 @@ import { appendFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { drillAll, projectsDirectory } from '../backup-jobs/real/support/drill.ts';
-import { JOBS } from '../backup-jobs/real/support/jobs.ts';
+import { BLOG, JOBS } from '../backup-jobs/real/support/jobs.ts';
 import { writeProject } from '../backup-jobs/real/support/write-project.ts';
 import { codesOf } from '../support/findings.ts';
 import { needs } from '../support/needs.ts';
@@ -43,3 +43,24 @@ for (const job of JOBS)
         .toEqual(EXPECTED[job.name]);
     }
   });
+
+test(
+  'with a runbook, `all` has the total loss and the failures that restore nothing',
+  needs('root'),
+  async () => {
+    const project = await writeProject(directory, BLOG, 'runbook');
+    await appendFile(project.drillFile, 'disaster: all\n');
+    const { readReport } = await drillAll(project.path, [project]);
+    const reports = await Promise.all(
+      ['', '.stack-removed', '.power-cut'].map((suffix) => readReport(project.name + suffix)),
+    );
+    expect(
+      reports.map(({ verdict }) => verdict),
+      reports.map(({ reason }) => reason).join('\n'),
+    ).toEqual(['recovered', 'recovered', 'not-recovered']);
+    expect(reports[0]?.job?.disaster?.skipped).toContainEqual({
+      name: 'volume-removed',
+      reason: expect.stringContaining('runbook'),
+    });
+  },
+);
