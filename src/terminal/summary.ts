@@ -129,6 +129,7 @@ function formatResult(report: Report, colours: Palette): string[] {
   const checked = [`  checks: ${formatCounts(report)}`, ...formatChecks(report, colours)];
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${formatReason(report)}`,
+    ...formatFailure(report),
     ...formatFacts(report),
     // Problems come last, next to the prompt.
     ...(report.verdict === 'recovered'
@@ -173,6 +174,12 @@ function formatCounts(report: Report): string {
   ].filter(({ number }) => number > 0);
   const total = groups.length > 1 ? ` (${checks.length} in total)` : '';
   return `${groups.map(({ number, label }) => `${number} ${label}`).join(', ')}${total}`;
+}
+
+function formatFailure({ job, failureClass }: Report): string[] {
+  if (!job?.disaster) return [];
+  const { notTested } = job.disaster;
+  return [`  failure: ${failureClass}`, ...(notTested === undefined ? [] : [`    ${notTested}`])];
 }
 
 /** The same as on the first screen of the report. */

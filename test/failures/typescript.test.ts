@@ -14,10 +14,10 @@ await testVariants({
   },
   'full-disk': {
     fields: {
-      nodes: { managers: 1, workers: 1, limitedDisks: { 'worker-1': { part: 'swarm', bytes: 200e6 } } },
+      nodes: { managers: 1, workers: 1, limitedDisks: { 'worker-1': { part: 'all', bytes: 2e9 } } },
     },
     code: `disaster: async (app) => lib.disasters.combine(
-        await lib.disasters.fillDisk(app.swarm, app.nodeOf('db')),
+        await lib.disasters.fillDisk(app.swarm, app.nodeOf('db'), { part: 'all' }),
         await lib.disasters.destroyNodes(app.swarm, app.nodeOf('db')),
       ),
       async recover(app) { await lib.recoveries.replaceLostNodes(app.swarm); await app.restore(app.targetsOn(app.nodeOf('db'))); }`,

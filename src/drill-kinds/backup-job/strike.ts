@@ -5,6 +5,7 @@ import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Aftermath, ProofRow } from '../../model/disaster.ts';
 import { releaseOn } from '../../pipeline/deploy/deploy.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import { listNames, type Names } from '../../pipeline/verify/baseline/compare/wording.ts';
 import { survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
 import { saveServers, type SavingServer } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
 import { findMovable, type Movable } from '../../pipeline/verify/baseline/job/placement.ts';
@@ -96,18 +97,14 @@ async function prepare({ drill, seeded: { session, data } }: Context): Promise<P
 async function findDamage({ seeded: { session, data }, backup, lastMarker }: Context): Promise<ProofRow[]> {
   const restored = await readSnapshot(session, data);
   const rows: ProofRow[] = [];
-  for (const check of survivorChecks({
-    ...backup,
-    dropped: () => [],
-    restored,
-    survivors: { lastMarker, isDamaged: () => true },
-  })) {
+  const survivors = { lastMarker, isDamaged: () => true };
+  const hasUnreadable = [...restored.servers.values()].some((one) => one instanceof Error);
+  for (const check of survivorChecks({ ...backup, dropped: () => [], restored, survivors })) {
     const { subject = '' } = check;
-    const { result, mismatched } = await withoutFacts(() => runCheck(check));
-    const isUnreadable =
-      result === 'unproven' && [...restored.servers.values()].some((one) => one instanceof Error);
-    const after = isUnreadable ? 'unreadable' : `${mismatched} lost or changed`;
-    if (result === 'fail' || isUnreadable)
+    const { result, notChecked, reasons = [] } = await withoutFacts(() => runCheck(check));
+    const damaged = reasons.find(({ code }) => code === 'data-not-survived')?.params as Names | undefined;
+    const after = damaged?.total ? `lost or changed: ${listNames(damaged)}` : 'lost or unreadable';
+    if (result === 'fail' || (result === 'unproven' && !notChecked && hasUnreadable))
       rows.push({ what: `data of ${subject}`, id: subject, before: INTACT, after });
   }
   return rows;
