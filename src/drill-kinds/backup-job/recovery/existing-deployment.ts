@@ -6,6 +6,7 @@ import { listOwn } from '../../../pipeline/deploy/containers.ts';
 import { deploymentOf } from '../../../pipeline/deploy/deployment.ts';
 import { externalNetworksOf, type ReadValue } from '../../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
+import { createVolumes } from '../../../pipeline/deploy/project/project-deployment.ts';
 import { folderOf, nodeOfProjects } from '../../../pipeline/deploy/project/run-compose.ts';
 import { type Deployment, servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
 import { holdServices } from '../../../pipeline/deploy/deploy.ts';
@@ -58,6 +59,7 @@ export async function deployAgain(session: Session, externals: readonly ReadValu
   const again = { ...session, ofProject: [] };
   if (!orchestratorOf(session).hasNodes) {
     const { engine } = nodeOfProjects(swarm);
+    await createVolumes(session);
     if ((await listOwn(engine)).length > 0) return false;
     // `docker compose down` leaves them, and a new machine has none.
     const hasFiles = await nodeOfProjects(swarm)

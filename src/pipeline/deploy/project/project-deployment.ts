@@ -21,7 +21,7 @@ export const projectDeployment = (session: Session): Deployment => ({
   async deploy(values) {
     const node = nodeOfProjects(session.swarm);
     const facts = await readNode(node);
-    await putValues(node, values);
+    await Promise.all([putValues(node, values), createVolumes(session)]);
     const differences: string[] = [];
     for (const stack of session.stacks)
       differences.push(
@@ -54,6 +54,14 @@ export const projectDeployment = (session: Session): Deployment => ({
   },
 });
 
+/** Creates the volumes that the node lacks. In the lab's compose files they are external, so Compose does not. */
+export async function createVolumes(session: Session): Promise<void> {
+  const node = nodeOfProjects(session.swarm);
+  const facts = await readNode(node);
+  const names = session.stacks.flatMap((stack) => adaptProject(stack, { ...session, node: facts }).volumes);
+  await Promise.all([...new Set(names)].map((Name) => node.engine.volumes.create({ Name })));
+}
+
 async function readNode(node: Node): Promise<NodeFacts> {
   const [{ NCPU }, routes] = await Promise.all([node.engine.info(), node.exec(['ip', '-4', 'route'])]);
   // The bridges of projects are not the lab's own.
@@ -73,7 +81,7 @@ async function putValues(node: Node, values: readonly ReadValue[]): Promise<void
 async function prepareProject(session: Session, stack: StackFacts, facts: NodeFacts): Promise<string[]> {
   const { swarm, ofProject = [], restoredFiles = [] } = session;
   const node = nodeOfProjects(swarm);
-  const { config, volumes, differences } = adaptProject(stack, { ...session, node: facts });
+  const { config, differences } = adaptProject(stack, { ...session, node: facts });
   const files = [...stack.secrets, ...stack.configs].flatMap(({ file }) => file ?? []);
   const [unknown, built] = await Promise.all([
     writeAccepted(session, stack, config),
@@ -84,7 +92,6 @@ async function prepareProject(session: Session, stack: StackFacts, facts: NodeFa
       node,
       files.map((path) => ({ path, from: hereOf(stack, path), mode: 0o444 })),
     ),
-    ...volumes.map((Name) => node.engine.volumes.create({ Name })),
   ]);
   return [...differences, ...unknown, ...built];
 }

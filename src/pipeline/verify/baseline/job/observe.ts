@@ -50,7 +50,10 @@ export interface Subject {
 }
 
 export async function observe(subject: Subject): Promise<Observation> {
-  const { before, restored, hasStarted, survived, policy } = subject;
+  const { before, restored, hasStarted, survived } = subject;
+  // When MariaDB starts, it gives back the numbers that a bulk insert has reserved and not used.
+  const policy: Policy =
+    survived === 'untouched' ? { ...subject.policy, skips: ['sequences'] } : subject.policy;
   if (!before) return notChecked(foundOfData('not-in-baseline'));
   const error = before.error ?? subject.after?.error;
   if (error !== undefined)
