@@ -33,13 +33,13 @@ export interface Variant {
 export interface Expected {
   readonly verdict: Verdict;
   /** The first finding. The reason has to begin with its text. */
-  readonly finding?: { readonly code: string; readonly params?: Fields };
+  readonly finding?: { readonly code: string; readonly subject?: unknown; readonly params: Fields };
   readonly more?: (report: Report) => void;
 }
 
-export const red = (code: string, params?: Fields): Expected => ({
+export const red = (code: string, { subject, ...params }: Fields = {}): Expected => ({
   verdict: 'not-recovered',
-  finding: { code, ...(params && { params }) },
+  finding: { code, params, ...(subject !== undefined && { subject }) },
 });
 
 /** @param restored the targets that it reads from the backup. Only then are the writes after the backup lost */
