@@ -1425,7 +1425,7 @@ never-saves:
   - params:
       service: sessions
       at: deploy/shop.yml, line 20
-    text: sessions never saves its data to disk, so a crash loses all of it (deploy/shop.yml, line 20)
+    text: sessions has no setting that saves a single change to disk, so a crash may lose all its data (deploy/shop.yml, line 20)
     advice: "Start the server with `--appendonly yes`. If it is a cache, add `sessions: { empty: <reason> }` to `restore`"
 new-task-not-running:
   - subject: web
