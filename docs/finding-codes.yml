@@ -1,4 +1,4 @@
-# The codes of findings, each with examples of its parameters and its text. See "Finding codes" in reports.md.
+# The codes of findings, each with examples of its parameters and its text. See "Finding codes" in reference/reports.md.
 # `npm run docs` generates this file.
 
 access-lost:

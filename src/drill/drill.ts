@@ -64,7 +64,7 @@ function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASE
   const names = missing.map((phase) => `\`${phase}\``).join(', ');
   throw usage(
     `drill ${name}: ${missing.length === 1 ? `phase ${names} is` : `phases ${names} are`} missing`,
-    'Add a function for each missing phase to the drill definition. docs/writing-drills.md has an example of each phase.',
+    'Add a function for each missing phase to the drill definition. docs/guides/6-your-own-scenario.md has an example of each phase.',
   );
 }
 

@@ -129,7 +129,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (NO_PASSWORD.test(output))
     return usage(
       `${store}: ${program} got no password`,
-      `Add ${program === 'borg' ? 'BORG_PASSPHRASE' : 'RESTIC_PASSWORD'}=… to the env file that \`from.env\` names in the drill file. In CI, store the whole file as a CI secret (see docs/nights.md).`,
+      `Add ${program === 'borg' ? 'BORG_PASSPHRASE' : 'RESTIC_PASSWORD'}=… to the env file that \`from.env\` names in the drill file. In CI, store the whole file as a CI secret (see docs/guides/4-every-night.md).`,
     );
   const line = (where?.exec(output)?.[0] ?? output).replace(GOES_ON, '');
   const reason = reasonIn(program, line) ?? error.message;

@@ -65,7 +65,7 @@ const isInSearchPath = (file: string): boolean =>
 export const runCommand = (): string =>
   PROJECT === PACKAGE ? 'npm run drill --' : `${programFrom(process.cwd())} run`;
 
-/** Returns a text with the commands (`swarm-drill list`) and pages (docs/nights.md) that it names as they are reached from here. */
+/** Returns a text with the commands (`swarm-drill list`) and pages (docs/guides/4-every-night.md) that it names as they are reached from here. */
 export function asReachedHere(text: string): string {
   const commands = text.replaceAll(/(?<=`)swarm-drill (?=[a-z])/g, `${programFrom(process.cwd())} `);
   if (bundledVersion !== undefined) return commands;

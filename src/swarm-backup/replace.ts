@@ -58,7 +58,8 @@ const unpackCommand = (root: string, { by }: RestoreStrategy): string =>
   ].join(' ');
 
 /** No command of Docker, OpenSSL or another common tool takes this key: its passphrase is binary. */
-const UNSEAL_COMMAND = '# swarm-drill swarm restore does this; docs/autolocked-swarms.md says what it writes';
+const UNSEAL_COMMAND =
+  '# swarm-drill swarm restore does this; docs/reference/swarm-backup.md says what it writes';
 
 /** Exchanges the directories while the engine is stopped. */
 export async function swapDirectories(

@@ -9,7 +9,11 @@ import { snippetsOf, typeSnippet } from '../support/manual/snippets.ts';
 const ROOT = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 /** The pages with TypeScript, in the order in which a reader types it: later ones change the files of earlier ones. */
-const TYPED = ['docs/writing-drills.md', 'docs/reference/typescript.md', 'docs/reference/disasters.md'];
+const TYPED = [
+  'docs/guides/6-your-own-scenario.md',
+  'docs/reference/typescript.md',
+  'docs/reference/disasters.md',
+];
 
 const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), (path) => ts.sys.readFile(path)) as {
   config: object;
@@ -106,7 +110,7 @@ test('the calls in the tables of the reference compile', { timeout: 120_000 }, (
 });
 
 test('the shop of the tutorial is a drill that runs every night', () => {
-  const page = read('docs/writing-drills.md');
+  const page = read('docs/guides/6-your-own-scenario.md');
   const first = snippetsOf(page).find(({ path }) => path === 'drills/shop.drill.ts');
   const [, nightly] = read('drills/shop.drill.ts').split(/^\/\/.*\n/);
   expect(first).toEqual({

@@ -1,4 +1,4 @@
-// The ten commands with which docs/evidence.md lets an auditor check what they were given.
+// The ten commands with which docs/guides/5-evidence.md lets an auditor check what they were given.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -9,7 +9,7 @@ import { SampleReports } from '../support/evidence/signed-run.ts';
 import { addAttestation, writeKey } from '../support/evidence/verified.ts';
 import { MAIN, ROOT } from '../support/program.ts';
 
-const page = readFileSync(join(ROOT, 'docs/evidence.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/guides/5-evidence.md'), 'utf8');
 const [, commands = ''] = /<!-- auditor -->\n\n```sh\n([^]*?)```/.exec(page) ?? [];
 /** With the options that the text below the commands adds. */
 const NEXT_VISIT = commands

@@ -34,7 +34,7 @@ test('says how to start where there is no drill', async () => {
     `this project has no drill: there is no *.drill.ts or *.drill.yml in ${project.home}`,
   );
   expect(stderr).toContain('what to do: Run `npx swarm-drill init <compose file>`');
-  expect(stderr).toContain('node_modules/swarm-drill/docs/writing-drills.md');
+  expect(stderr).toContain('node_modules/swarm-drill/docs/guides/6-your-own-scenario.md');
 });
 
 test('doctor looks at this machine', async () => {

@@ -12,14 +12,14 @@ import { needs } from '../support/needs.ts';
 /** Pages with a test of their own, which sets up what their commands need. */
 const ELSEWHERE = ['docs/reference/verify-by-hand.md', 'docs/manifest.md'];
 const WALKED = [
-  'docs/your-backup.md',
-  'docs/evidence.md',
-  'docs/changes.md',
-  'docs/runbooks.md',
-  'docs/nights.md',
-  'docs/real-swarm.md',
+  'docs/guides/3-last-nights-backup.md',
+  'docs/guides/5-evidence.md',
+  'docs/reference/missing-data.md',
+  'docs/reference/runbooks.md',
+  'docs/guides/4-every-night.md',
+  'docs/guides/8-real-swarm.md',
   'docs/reference/history.md',
-  'docs/writing-drills.md',
+  'docs/guides/6-your-own-scenario.md',
 ] as const;
 
 describe('a reader of the manual', needs('restic'), () => {
@@ -30,7 +30,7 @@ describe('a reader of the manual', needs('restic'), () => {
   afterAll(() => sample[Symbol.asyncDispose]());
 
   const before: Partial<Record<(typeof WALKED)[number], () => Promise<void>>> = {
-    async 'docs/changes.md'() {
+    async 'docs/reference/missing-data.md'() {
       await sample.backUp(
         new Date(Date.now() - 3_600_000),
         -36,
@@ -39,11 +39,11 @@ describe('a reader of the manual', needs('restic'), () => {
       const { exitCode, stdout } = await sample.run('npx swarm-drill run shop');
       expect(exitCode, stdout).toBe(1);
     },
-    async 'docs/runbooks.md'() {
+    async 'docs/reference/runbooks.md'() {
       await sample.backUp(new Date(Date.now() - 1_800_000), 4);
     },
     // Two files can't declare one drill.
-    'docs/writing-drills.md': () => rm(join(sample.home, 'project/drills/shop.drill.yml')),
+    'docs/guides/6-your-own-scenario.md': () => rm(join(sample.home, 'project/drills/shop.drill.yml')),
   };
 
   test.for(WALKED)('follows %s', async (page) => {

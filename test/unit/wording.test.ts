@@ -34,7 +34,7 @@ test('each sentence shows the strings among its parameters, so none is redacted'
     expect(redactParams(finding)).toEqual(finding);
 });
 
-const OPENING = `# The codes of findings, each with examples of its parameters and its text. See "Finding codes" in reports.md.
+const OPENING = `# The codes of findings, each with examples of its parameters and its text. See "Finding codes" in reference/reports.md.
 # \`npm run docs\` generates this file.
 
 `;

@@ -49,7 +49,7 @@ ciSubcommand
     const forPullRequests = CI[kind].inCheckout ? await stepsForPullRequests(drills, FILES) : [];
     const all = [first, ...forPullRequests, ...stepsForBackups(kind, needs), ...next, ...rules.steps];
     const steps = all.map((step, index) => `${index + 1}. ${step}`);
-    const more = 'docs/nights.md explains the schedule, the caches, the ledger and the exit codes.';
+    const more = 'docs/guides/4-every-night.md explains the secrets, the notifications and the ledger.';
     console.log(asReachedHere(['', 'Next:', ...steps, '', more].join('\n')));
   });
 

@@ -57,7 +57,7 @@ export const historySubcommand = new Command('history')
     if (given.ledgerBranch !== undefined && (given.page || given.saveBaseline))
       throw usage(
         `${given.saveBaseline ? '--save-baseline' : '--page'} cannot be used with --ledger-branch, because that Git branch has only the list of runs, not their reports`,
-        'Download the reports from CI and combine them into one directory, as in step 5 of docs/evidence.md. Then pass `--reports <directory>` instead of --ledger-branch.',
+        'Download the reports from CI and combine them into one directory, as in step 5 of docs/guides/5-evidence.md. Then pass `--reports <directory>` instead of --ledger-branch.',
       );
     await using place = await findLedger(given);
     const options = { ...given, reports: place.reports };

@@ -17,7 +17,7 @@ export async function initExample(composeFiles: readonly string[]): Promise<void
     '`swarm-drill run` fills the example stack with test data, runs the backup job, destroys and restores the stack, and compares the data.',
     `Break the backup: in ${projectFile('example/backup.sh')}, change \`pg_dump\` to \`pg_dump --exclude-table-data=orders\`. Run the drill again to see it fail.`,
     `Try every failure: add the line \`disaster: all\` to ${projectFile('drills/example.drill.yml')}.`,
-    'To drill your own backup job, read docs/backup-job.md.',
+    'To drill your own backup job, read docs/guides/2-backup-job.md.',
   ];
   console.log(
     asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),

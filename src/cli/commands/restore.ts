@@ -13,7 +13,7 @@ Examples:
   swarm-drill restore shop --only db --set-aside   restore the database, and leave the other data alone
   swarm-drill restore --all                        restore every project, in dependency order
 
-A restore never removes or overwrites data. After an interruption, run the same command to resume. See docs/restore.md for the steps.
+A restore never removes or overwrites data. After an interruption, run the same command to resume. See docs/guides/7-real-restore.md for the steps.
 
 Exit codes: 0 restored, 1 a check failed or the backup does not restore, 2 not finished or not proven, 64 refused, and nothing has changed, 75 another restore runs.`;
 

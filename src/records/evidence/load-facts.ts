@@ -8,7 +8,7 @@ import { parseYaml } from '../../support/yaml.ts';
 import { EvidenceFacts, resolveKeys } from './format/facts.ts';
 
 export const FACTS_FILE = projectFile('evidence.yml');
-const HINT = 'Correct the file at that line. docs/reference/evidence-files.md describes its fields.';
+const HINT = 'Correct the file at that line. docs/reference/evidence.md describes its fields.';
 
 export type LoadedFacts = NonNullable<Awaited<ReturnType<typeof loadFacts>>>;
 

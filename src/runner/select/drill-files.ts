@@ -142,7 +142,7 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
   if (drills.length === 0)
     throw usage(
       `${relative(process.cwd(), file)} declares no drill`,
-      'Export the result of `drill(title, plan)` from that file. For a tutorial, see docs/writing-drills.md.',
+      'Export the result of `drill(title, plan)` from that file. For a tutorial, see docs/guides/6-your-own-scenario.md.',
     );
   return drills;
 }
@@ -202,7 +202,7 @@ const withoutLoader = (trace: string): string =>
 const noDrills = (project = PROJECT): Error =>
   usage(
     `this project has no drill: there is no ${SUFFIXES} in ${join(project, 'drills')}`,
-    'Run `swarm-drill init <compose file>` to write a drill for your stack, or `swarm-drill init --example` to write an example. docs/writing-drills.md is a tutorial.',
+    'Run `swarm-drill init <compose file>` to write a drill for your stack, or `swarm-drill init --example` to write an example. docs/guides/6-your-own-scenario.md is a tutorial.',
   );
 
 function unknownDrill(name: string, known: readonly string[]): Error {

@@ -14,8 +14,10 @@ const HOUR_MS = 3_600_000;
 const SAMPLE = join(ROOT, 'reports/sample');
 
 await using shop = await SampleProject.create({ nights: 5 });
-const [definition] = blocksOf('docs/your-backup.md').filter(({ language }) => language === 'yaml');
-const scenario = blocksOf('docs/writing-drills.md').find(({ text }) =>
+const [definition] = blocksOf('docs/guides/3-last-nights-backup.md').filter(
+  ({ language }) => language === 'yaml',
+);
+const scenario = blocksOf('docs/guides/6-your-own-scenario.md').find(({ text }) =>
   text.startsWith('// drills/shop.drill.ts\n'),
 );
 await shop.write('project/drills/shop.drill.yml', definition?.text ?? '');

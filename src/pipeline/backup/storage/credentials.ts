@@ -58,7 +58,7 @@ export async function readPassword(
   const missing = (variable: string): Error =>
     usage(
       `the drill found no ${variable} for the backup repository that \`${where}\` names`,
-      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`.${values[command] ? ` Your env file sets ${command}, but a drill that runs a backup job ignores it.` : ''}${field === 'restic' ? ' To use a password file instead, see docs/reference/job-storage.md.' : ''}`,
+      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`.${values[command] ? ` Your env file sets ${command}, but a drill that runs a backup job ignores it.` : ''}${field === 'restic' ? ' To use a password file instead, see docs/reference/backup-jobs.md.' : ''}`,
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;

@@ -67,7 +67,7 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   if (!address || address.kind === 'manager' || isLoopback(address))
     throw usage(
       `the lab can't simulate backup storage at the address in the field \`${where}\``,
-      'In the drill file, change the address in that field to one of these: a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`. The address must not contain a password or point to localhost. The backup job must write to the same address during the drill. See docs/reference/job-storage.md.',
+      'In the drill file, change the address in that field to one of these: a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`. The address must not contain a password or point to localhost. The backup job must write to the same address during the drill. See docs/reference/backup-jobs.md.',
     );
   const [service] = stacks.flatMap(({ services }) => allNamed(services, hostOf(address) ?? ''));
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))

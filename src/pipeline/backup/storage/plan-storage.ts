@@ -88,7 +88,7 @@ function requireInLab(drill: BackupDrill): void {
   if (sources.length === 0)
     throw usage(
       'the drill runs a backup job, but has no `from` field',
-      'Add `from` to the drill file, and set it to the address that the backup job writes to. The supported addresses are listed in docs/reference/job-storage.md.',
+      'Add `from` to the drill file, and set it to the address that the backup job writes to. The supported addresses are listed in docs/reference/backup-jobs.md.',
     );
   const fetched = sources.find(({ source }) => 'fetch' in source);
   if (fetched)

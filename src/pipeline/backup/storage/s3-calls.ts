@@ -27,6 +27,6 @@ export function blameUnserved(error: unknown, notes: readonly BucketNote[]): unk
     node,
     output,
     isOwnOutput,
-    hint: "The job may work with your real server. Make the call optional, e.g. with `|| true`, or turn it off in the test settings of the job. docs/reference/job-storage.md lists what the lab's S3 server accepts.",
+    hint: "The job may work with your real server. Make the call optional, e.g. with `|| true`, or turn it off in the test settings of the job. docs/reference/backup-jobs.md lists what the lab's S3 server accepts.",
   });
 }

@@ -124,7 +124,7 @@ function readLine(line: string, file: string, at: number): Line | undefined {
   if (/^\s*(?:\(\d+ rows?\))?\s*$/.test(line)) return undefined;
   const [, number, gap = '', name] = /^\s*(\d+)(\s*\|\s*|\s+)(.*\S)\s*$/.exec(line) ?? [];
   const hint =
-    'Make the backup job write one line for each table or directory, such as `59850 orders`. See "Counts files" in docs/changes.md.';
+    'Make the backup job write one line for each table or directory, such as `59850 orders`. See "Counts files" in docs/reference/missing-data.md.';
   if (number === undefined || name === undefined)
     throw usage(
       `${place}: expected a number of rows or files, followed by the name of a table or directory`,

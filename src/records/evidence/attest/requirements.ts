@@ -128,7 +128,7 @@ function findRefusal(
   if (failed.includes(less.finding))
     return {
       reason: `it did not pass the check "${less.finding}" of the failed run`,
-      hint: 'Run the drill again with this check unchanged, and pass the new run with --retest. If the check no longer applies, see "Attestations" in docs/reference/evidence-files.md.',
+      hint: 'Run the drill again with this check unchanged, and pass the new run with --retest. If the check no longer applies, see "Attestations" in docs/reference/evidence.md.',
     };
   return {
     reason: `it was less strict (${less.retest}) than the failed run (${less.finding})`,

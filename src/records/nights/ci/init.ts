@@ -89,7 +89,7 @@ const escapeForUnit = (text: string): string => text.replaceAll('%', '%%');
 const commandOf = (kind: CiKind, directory: string): string =>
   isStartedByPath || CI[kind].inCheckout ? programFrom(directory) : 'node_modules/.bin/swarm-drill';
 
-const RULES = `# What people state about the drills: docs/reference/evidence-files.md explains all fields.
+const RULES = `# What people state about the drills: docs/reference/evidence.md explains all fields.
 frequency: # \`swarm-drill status\` and \`swarm-drill verify\` say when a drill has not recovered for longer
   - { tag: nightly, every: 26h }
   # - { tag: weekly, every: 8d }

@@ -8,7 +8,7 @@ export async function stepsForPullRequests(drills: readonly Drill[], directory: 
   if (smoke.length === 0)
     return [
       'No drill has the tag smoke, so the job for pull requests tests nothing and shows a warning. Add `tags: [smoke]` to a drill that needs ' +
-        'no production secret. docs/backup-job.md shows how to write such a drill.',
+        'no production secret. docs/guides/2-backup-job.md shows how to write such a drill.',
     ];
   const { secrets, variables } = await findJobNeeds(smoke, directory);
   const missing = [...secrets.map(({ file }) => file), ...variables];

@@ -25,7 +25,7 @@ test('docs/drill.schema.json matches the code (update it with UPDATE_SCHEMAS=1)'
   expect(JSON.parse(await readFile(file, 'utf8'))).toEqual(JSON.parse(JSON.stringify(schema)));
 });
 
-test.for(['your-backup.md', '../README.md'])('the drill in docs/%s is one', async (page) => {
+test.for(['guides/3-last-nights-backup.md', '../README.md'])('the drill in docs/%s is one', async (page) => {
   const text = await readFile(path.join(docs, page), 'utf8');
   const [, example = ''] = /```yaml\n(# drills[^]*?)```/.exec(text) ?? [];
   const drill = read(example);

@@ -15,11 +15,11 @@ const docs = path.join(import.meta.dirname, '../../../../docs');
 const file = path.join(docs, 'evidence.schema.json');
 const schema = z.toJSONSchema(EvidenceFacts, { target: 'draft-2020-12' });
 
-/** The whole file that docs/reference/evidence-files.md shows. */
+/** The whole file that docs/reference/evidence.md shows. */
 async function example(): Promise<string> {
-  const page = await readFile(path.join(docs, 'reference/evidence-files.md'), 'utf8');
+  const page = await readFile(path.join(docs, 'reference/evidence.md'), 'utf8');
   const [, text] = /^```yaml\n(# evidence\.yml\n.*?)^```$/ms.exec(page) ?? [];
-  if (text === undefined) throw new Error('docs/reference/evidence-files.md shows no evidence.yml');
+  if (text === undefined) throw new Error('docs/reference/evidence.md shows no evidence.yml');
   return text;
 }
 
@@ -29,7 +29,7 @@ test('docs/evidence.schema.json matches the code (update it with UPDATE_SCHEMAS=
   expect(JSON.parse(await readFile(file, 'utf8'))).toEqual(JSON.parse(JSON.stringify(schema)));
 });
 
-test('accepts the file that docs/reference/evidence-files.md shows, and refuses it with an unknown field', async () => {
+test('accepts the file that docs/reference/evidence.md shows, and refuses it with an unknown field', async () => {
   const text = await example();
   const facts = parseFacts(text, 'evidence.yml');
   expect(Object.keys(facts).sort()).toEqual(
@@ -42,7 +42,7 @@ test('accepts the file that docs/reference/evidence-files.md shows, and refuses 
   expect(validate({ ...(parse(text) as object), ownr: 'me' })).toBe(false);
 });
 
-test('the exclusions that docs/reference/evidence-files.md shows are enough for the smallest drill', async () => {
+test('the exclusions that docs/reference/evidence.md shows are enough for the smallest drill', async () => {
   await using project = await openReleasedProject();
   const run = Run.parse(
     JSON.parse(await readFile(project.path('reports/2026-12-20T11-23-52Z/run.json'), 'utf8')),

@@ -1,5 +1,5 @@
 # Restore drills: smoke drills on every change; nightly and weekly drills with a ledger and evidence.
-# Written by `swarm-drill ci init github`; docs/nights.md explains it. Actions are pinned by commit: Dependabot and Renovate update them.
+# Written by `swarm-drill ci init github`; docs/guides/4-every-night.md explains it. Actions are pinned by commit: Dependabot and Renovate update them.
 name: swarm-drill
 
 on:

@@ -1,5 +1,5 @@
 # Restore drills: smoke drills for merge requests; nightly and weekly drills with a ledger and evidence.
-# Written by `swarm-drill ci init gitlab`; docs/nights.md explains it. Include it in .gitlab-ci.yml:
+# Written by `swarm-drill ci init gitlab`; docs/guides/4-every-night.md explains it. Include it in .gitlab-ci.yml:
 #   include:
 #     - local: .gitlab/swarm-drill.yml
 
