@@ -1,5 +1,5 @@
 // The code in the documentation: every TypeScript snippet that names its file compiles against the public entries.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
@@ -109,7 +109,7 @@ test('the calls in the tables of the reference compile', { timeout: 120_000 }, (
   expect(names.length).toBeGreaterThan(40);
 });
 
-test('the shop of the tutorial is a drill that runs every night', () => {
+test('the shop of the guide is a drill that runs every night', () => {
   const page = read('docs/guides/6-your-own-scenario.md');
   const first = snippetsOf(page).find(({ path }) => path === 'drills/shop.drill.ts');
   const [, nightly] = read('drills/shop.drill.ts').split(/^\/\/.*\n/);
@@ -157,6 +157,15 @@ test('every public member has a comment', { timeout: 120_000 }, () => {
   expect(undocumentedIn('src/workload.ts')).toEqual([]);
 });
 
+test('the reference names every export of swarm-drill/workload', () => {
+  const page = read('docs/reference/workload.md');
+  const names = [...read('src/workload.ts').matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(
+    ([, list = '']) => list.match(/\w+(?=\s*(?:,|$))/g) ?? [],
+  );
+  expect(names.length).toBeGreaterThan(60);
+  expect(names.filter((name) => !new RegExp(`\`${name}[\`(]`).test(page))).toEqual([]);
+});
+
 const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: ROOT });
 
 /** Anchors of a page's headings, as GitHub makes them. */
@@ -194,5 +203,22 @@ test('every link in the package leads to a file that the package contains', () =
       ),
     )
     .filter((target) => !packed.includes(target));
+  expect(dead).toEqual([]);
+});
+
+test('every page that the source code names exists, and has the section that is named with it', () => {
+  const sources = globSync('src/**/*', { cwd: ROOT }).filter((path) => statSync(join(ROOT, path)).isFile());
+  const named = sources.flatMap((source) =>
+    [...read(source).matchAll(/(?:"([^"\n]+)" in )?(?<![\w./-])(docs\/[\w/-]+\.md)/g)].map(
+      ([, section, page = '']) => ({ source, section, page }),
+    ),
+  );
+  const dead = named.filter(
+    ({ section, page }) =>
+      !pages.includes(page) ||
+      (section !== undefined &&
+        ![`# ${section}\n`, `**${section}**`].some((title) => read(page).includes(title))),
+  );
+  expect(named.length).toBeGreaterThan(40);
   expect(dead).toEqual([]);
 });

@@ -66,7 +66,7 @@ test('docs/reference/failures.md has every drill of a failure, and no other', as
   const drills = page.split('\n').flatMap((row) => namesIn(row.split('|')[3] ?? ''));
   const isListed = (name: string): boolean =>
     drills.some((drill) => drill === name || (drill.endsWith('.*') && name.startsWith(drill.slice(0, -1))));
-  // Each method has a page.
+  // The methods have their own page.
   expect(names.filter((name) => !isListed(name) && !name.startsWith('methods.'))).toEqual([]);
   const exists = (drill: string): boolean =>
     drill.endsWith('.*') ? names.some((name) => name.startsWith(drill.slice(0, -1))) : names.includes(drill);

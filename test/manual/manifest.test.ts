@@ -1,4 +1,4 @@
-// Follows docs/manifest.md in the sample project, whose backup lacks a directory that its manifest lists.
+// Follows the guide's steps for a manifest in the sample project, whose backup lacks a directory that its manifest lists.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,7 +9,10 @@ import { SampleProject } from '../support/manual/sample-project.ts';
 import { blocksOf, expectPrinted, walk } from '../support/manual/walk.ts';
 import { needs } from '../support/needs.ts';
 
-const PAGE = 'docs/manifest.md';
+const PAGE = 'docs/guides/3-last-nights-backup.md';
+
+const blockFrom = (start: string): string =>
+  blocksOf(PAGE).find(({ text }) => text.startsWith(start))?.text ?? PAGE;
 
 function manifestOfShop(time: Date): Promise<Buffer> {
   const web = { project: 'shop', service: 'web' };
@@ -43,23 +46,20 @@ function manifestOfShop(time: Date): Promise<Buffer> {
   ]);
 }
 
-test(`a reader follows ${PAGE}`, needs('restic'), async () => {
+test(`a reader adds a manifest as in ${PAGE}`, needs('restic'), async () => {
   await using sample = await SampleProject.create({ nights: 1 });
   const init = await sample.run(
     'npx swarm-drill init deploy/shop.yml --from /srv/restic --env ops/backup.env',
   );
-  expect(init.stdout).toContain(`${blocksOf(PAGE)[0]?.text}The backup must include that file`);
+  expect(init.stdout).toContain(`${blockFrom('swarm-drill manifest')}The backup must include that file`);
 
   const time = new Date();
   await writeFile(join(sample.home, 'srv/manifest.json.gz'), await manifestOfShop(time));
   await sample.backUp(time, 0);
   const red = await sample.run('npx swarm-drill run shop');
   expect(red.exitCode, red.stdout).toBe(1);
-  expectPrinted(
-    red.stdout,
-    blocksOf(PAGE).find(({ text }) => text.startsWith('not-recovered'))?.text ?? PAGE,
-  );
-  await walk(PAGE, sample);
+  expectPrinted(red.stdout, blockFrom('not-recovered'));
+  await walk(PAGE, sample, 'with a manifest');
 
   const read = (name: string) => readFile(join(sample.home, 'project/reports/latest', name), 'utf8');
   const report = JSON.parse(await read('shop/report.json')) as Report;

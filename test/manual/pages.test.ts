@@ -10,17 +10,25 @@ import { globSync } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
 /** Pages with a test of their own, which sets up what their commands need. */
-const ELSEWHERE = ['docs/reference/verify-by-hand.md', 'docs/manifest.md'];
+const ELSEWHERE = ['docs/reference/evidence.md'];
+/** Their project has only the example: its drills would otherwise be part of every later `run`. */
+const ON_EXAMPLE = ['docs/guides/1-first-verdict.md', 'docs/guides/2-backup-job.md'];
 const WALKED = [
   'docs/guides/3-last-nights-backup.md',
+  'docs/guides/4-every-night.md',
   'docs/guides/5-evidence.md',
   'docs/reference/missing-data.md',
   'docs/reference/runbooks.md',
-  'docs/guides/4-every-night.md',
   'docs/guides/8-real-swarm.md',
   'docs/reference/history.md',
   'docs/guides/6-your-own-scenario.md',
+  'docs/reference/typescript.md',
 ] as const;
+
+test('a reader follows the first guides with the example', needs('root'), async () => {
+  await using sample = await SampleProject.create({ nights: 0 });
+  for (const page of ON_EXAMPLE) await walk(page, sample);
+});
 
 describe('a reader of the manual', needs('restic'), () => {
   let sample: SampleProject;
@@ -54,7 +62,7 @@ describe('a reader of the manual', needs('restic'), () => {
 
 test('every other command in the manual says why it is not run', () => {
   const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: ROOT });
-  const others = pages.filter((page) => ![...WALKED, ...ELSEWHERE].includes(page));
+  const others = pages.filter((page) => ![...ON_EXAMPLE, ...WALKED, ...ELSEWHERE].includes(page));
   const open = others.flatMap((page) =>
     blocksOf(page).flatMap(({ language, text, notRun }) =>
       language === 'sh' && notRun === undefined ? `${page}: ${text}` : [],

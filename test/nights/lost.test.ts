@@ -1,4 +1,4 @@
-// Each way to lose a night in the table of docs/guides/4-every-night.md: who is told by the next morning, and with what reason.
+// Each way to lose a night in docs/reference/nightly-runs.md: who is told by the next morning, and with what reason.
 import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -189,9 +189,10 @@ test('a night that recovers is told nobody', async () => {
   expect(message()).toBe('no message');
 });
 
-test('the table has each of them', async () => {
-  const text = await readFile(join(ROOT, 'docs/guides/4-every-night.md'), 'utf8');
-  const [, table = ''] = /## Detect a run that did not start or finish\n([^]*?)\n## /.exec(text) ?? [];
-  const rows = [...table.matchAll(/^\| ([^|]*?) +\|/gm)].map(([, cell]) => cell).slice(2);
-  expect(rows.sort()).toEqual(Object.keys(WAYS).sort());
+test('the manual has each of them', async () => {
+  const text = await readFile(join(ROOT, 'docs/reference/nightly-runs.md'), 'utf8');
+  const [, section = ''] = /## Detect a run that did not start or finish\n([^]*?)\n## /.exec(text) ?? [];
+  const rows = [...section.matchAll(/^\| ([^|]*?) +\|/gm)].map(([, cell]) => cell).slice(2);
+  const items = [...section.matchAll(/^- (.*)$/gm)].map(([, item]) => item);
+  expect([...items, ...rows].sort()).toEqual(Object.keys(WAYS).sort());
 });

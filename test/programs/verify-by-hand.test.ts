@@ -7,7 +7,7 @@ import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';
 import { addAttestation, writeKey } from '../support/evidence/verified.ts';
 
-const PAGE = path.join(import.meta.dirname, '../../docs/reference/verify-by-hand.md');
+const PAGE = path.join(import.meta.dirname, '../../docs/reference/evidence.md');
 
 /** The commands of the page, in order, without those that a comment in front of them excludes. */
 const commands = [...readFileSync(PAGE, 'utf8').matchAll(/(<!--([^>]*)-->\n\n)?```sh\n([^]*?)```/g)]
@@ -35,7 +35,7 @@ function failureOf(run: () => string): string {
 }
 
 test(
-  'the commands of docs/reference/verify-by-hand.md pass for a run, and fail for one that was changed',
+  'the commands of docs/reference/evidence.md pass for a run, and fail for one that was changed',
   { timeout: 300_000 },
   async () => {
     using authority = new OpensslAuthority({ digest: 'sha512' });

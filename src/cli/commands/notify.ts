@@ -37,7 +37,7 @@ function named({ targets, directory }: Recipients, name: string | undefined): Re
   if (targets.length === 0)
     throw usage(
       'no notification target is configured',
-      'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/guides/4-every-night.md for examples.',
+      'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/reference/nightly-runs.md for examples.',
     );
   const chosen = targets.filter(
     (target) => name === undefined || [targetName(target), target.kind].includes(name),
@@ -45,6 +45,6 @@ function named({ targets, directory }: Recipients, name: string | undefined): Re
   if (chosen.length > 0) return { targets: chosen, directory };
   throw usage(
     `no notification target is called "${name}" (configured: ${quoteNames(targets.map(targetName))})`,
-    'Pass the name of a configured target, or omit the name to test all targets. To add a target, see docs/guides/4-every-night.md.',
+    'Pass the name of a configured target, or omit the name to test all targets. To add a target, see docs/reference/nightly-runs.md.',
   );
 }

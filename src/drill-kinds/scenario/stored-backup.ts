@@ -48,7 +48,7 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   if (!from)
     throw usage(
       `storedBackup: the backup source is not valid: ${describeOptionsError(error)}`,
-      'Pass the same fields as for `from` in a drill file, e.g. `{ restic: "/srv/restic" }`. See docs/reference/drill-file.md.',
+      'Pass the same fields as for `from` in a drill file, e.g. `{ restic: "/srv/restic" }`. See docs/reference/backup-sources.md.',
     );
   declareStore({ file, from });
   const base = dirname(file);

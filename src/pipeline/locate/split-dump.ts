@@ -19,6 +19,6 @@ export async function requireWhole(name: string, item: StoredItem): Promise<void
   if (!first || parts.length < 2) return;
   throw usage(
     `${name}: ${item.path} is only one of ${parts.length} parts of a dump that was split into several files`,
-    'Join the parts with `cat` before the restore. For an example to copy into the drill file, see "Split dumps" in docs/reference/drill-file.md.',
+    'Join the parts with `cat` before the restore. For an example to copy into the drill file, see "Split dumps" in docs/reference/backup-sources.md.',
   );
 }

@@ -192,7 +192,7 @@ export function parseRunbook(fields: z.input<typeof RunbookEntry>): z.infer<type
   if (data) return data;
   throw usage(
     `runbook: ${describeOptionsError(error)}`,
-    'Correct the options of the runbook. docs/reference/drill-file.md describes all fields.',
+    'Correct the options of the runbook. docs/reference/runbooks.md describes all fields.',
   );
 }
 

@@ -160,7 +160,7 @@ function findTarget(
   if ('repository' in entry)
     throw usage(
       `restore.${name}: the field \`repository\` can be used only in a drill that has a \`runbook\``,
-      'This field copies the whole backup repository into the lab, for your own restore script. To let swarm-drill restore the data, replace `repository` with `files: <path inside the backup>`. To test your own script, see "Runbook" in docs/reference/drill-file.md.',
+      'This field copies the whole backup repository into the lab, for your own restore script. To let swarm-drill restore the data, replace `repository` with `files: <path inside the backup>`. To test your own script, see docs/reference/runbooks.md.',
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);

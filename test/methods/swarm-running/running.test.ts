@@ -117,7 +117,7 @@ test.each(['a follower', 'the leader'])('nothing notices a backup of %s', async 
   const until = String(Math.ceil(Date.now() / 1000));
   const format = '{{.Type}} {{.Action}} {{.Actor.Attributes}}';
   const events = await docker('events', '--since', since, '--until', until, '--format', format);
-  // As docs/guides/8-real-swarm.md says. An attribute that had changed would be listed beside the name.
+  // As docs/reference/swarm-backup.md says. An attribute that had changed would be listed beside the name.
   expect(new Set(events.trim().split('\n'))).toEqual(new Set([`node update map[name:${copied?.name}]`]));
 });
 

@@ -45,11 +45,17 @@ export function expectPrinted(printed: string, expected: string): void {
     expect(printed).toMatch(asPattern(line));
 }
 
-/** Types the files and commands of a page into the project, in their order. Each command has to succeed, and to print what the page shows. */
-export async function walk(page: string, sample: SampleProject): Promise<void> {
+/**
+ * Types the files and commands of a page into the project, in their order. Each command has to succeed, and to print what the page shows.
+ * @param note types only the blocks that have this comment before them, which a walk without it skips
+ */
+export async function walk(page: string, sample: SampleProject, note?: string): Promise<void> {
   let printed: string | undefined;
   const typed = new Map<string, string>();
   for (const { language, text, notRun, isNext } of blocksOf(page)) {
+    if (language === 'text' && isNext && printed !== undefined) expectPrinted(printed, text);
+    printed = undefined;
+    if (notRun !== note) continue;
     if (language === 'ts') {
       const [snippet] = snippetsOf(`\`\`\`ts\n${text}\`\`\`\n`);
       if (snippet === undefined) continue;
@@ -59,9 +65,7 @@ export async function walk(page: string, sample: SampleProject): Promise<void> {
     const [, path] = /^# (\S+\/\S+|\S+\.ya?ml)\n/.exec(text) ?? [];
     if (['yaml', 'bash'].includes(language) && path !== undefined)
       await sample.write(`project/${path}`, text);
-    if (language === 'text' && isNext && printed !== undefined) expectPrinted(printed, text);
-    printed = undefined;
-    if (language !== 'sh' || notRun !== undefined) continue;
+    if (language !== 'sh') continue;
     const { exitCode, stdout, stderr } = await sample.run(text);
     printed = `${stdout}\n${stderr}`;
     expect(exitCode, `${page}:\n${text}\n${printed}`).toBe(0);

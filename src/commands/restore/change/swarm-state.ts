@@ -76,7 +76,7 @@ const withoutYes = (error: unknown): unknown =>
     ? new DrillError(error.message, {
         code: error.code,
         blame: 'usage',
-        hint: 'Use a machine that is not part of a swarm: this command never replaces a swarm. To repair or replace the existing swarm first, see docs/guides/8-real-swarm.md.',
+        hint: 'Use a machine that is not part of a swarm: this command never replaces a swarm. To repair or replace the existing swarm first, see docs/reference/swarm-backup.md.',
       })
     : error;
 

@@ -22,7 +22,7 @@ export interface Foreign {
 const PLACE =
   'If you would copy it there by hand before a real restore, add `place: { <path on the manager>: <local path> }` under `runbook` in the drill file. Otherwise, make the runbook create it or restore it from the backup.';
 const OTHER =
-  'The lab has no access to other machines. If this line downloads the backup, the drill can simulate the backup server: see "A runbook that fetches the backup" in docs/reference/drill-file.md.';
+  'The lab has no access to other machines. If this line downloads the backup, the drill can simulate the backup server: see "A runbook that fetches the backup" in docs/reference/runbooks.md.';
 
 const OLD_NODE = 'a node of the old swarm';
 const LOOK_UP =

@@ -50,7 +50,7 @@ function requireAddress(name: string): Address {
     : ['<the address in the runbook>', 'backup@backup-host:/backups'];
   throw usage(
     `${entryName(name)}: the lab cannot simulate a backup server at ${address ? 'localhost' : 'this address: only SSH and S3 addresses without a password work'}`,
-    `Use a made-up address in the drill. Under \`restore\` in the drill file, rename this entry to ${after}. Under \`runbook\`, add \`values: { "${before}": "${after}" }\`, which replaces the address in the runbook during the drill.${address ? '' : ' For a restic repository, put `sftp:` in front of the new address in both places.'} If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
+    `Use a made-up address in the drill. Under \`restore\` in the drill file, rename this entry to ${after}. Under \`runbook\`, add \`values: { "${before}": "${after}" }\`, which replaces the address in the runbook during the drill.${address ? '' : ' For a restic repository, put `sftp:` in front of the new address in both places.'} If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/runbooks.md.`,
   );
 }
 

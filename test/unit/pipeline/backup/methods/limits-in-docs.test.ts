@@ -1,5 +1,5 @@
-// What a method does not restore is on its page in docs/reference/methods, generated from the limits that the method declares. What most
-// methods of volumes have in common is explained once, in README.md: their pages name it, and link there.
+// What a method does not restore is in its section of docs/reference/methods.md, generated from the limits that the method declares. What
+// most methods of volumes have in common is explained once: their sections only name it.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -17,10 +17,10 @@ function variant(name: keyof typeof methods, options?: object): AnyMethod & { ca
 }
 type Variant = ReturnType<typeof variant>;
 
-/** Every method of a page, once for each option that changes its limits. */
-type Pages = Readonly<Record<string, readonly Variant[]>>;
+/** Every method of a section, once for each option that changes its limits. */
+type Sections = Readonly<Record<string, readonly Variant[]>>;
 
-const VOLUMES: Pages = {
+const VOLUMES: Sections = {
   'volume-archive': [variant('volumeArchive')],
   'docker-cp': [variant('dockerCp'), variant('dockerCp', { whileStopped: true })],
   rsync: [variant('rsync'), variant('rsync', { preserve: 'all' })],
@@ -29,7 +29,7 @@ const VOLUMES: Pages = {
   'volume-companion': [variant('volumeCompanion')],
   'volume-plugin': [variant('volumePlugin'), variant('volumePlugin', { whileStopped: true })],
 };
-const PAGES: Pages = {
+const SECTIONS: Sections = {
   ...VOLUMES,
   'mariadb-dump': [variant('mariadbDump')],
   'postgres-dump': [variant('postgresDump')],
@@ -53,29 +53,28 @@ const limitsOf = (variants: readonly Variant[]): string[] => [
   ...new Set(variants.flatMap(({ limits }) => limits)),
 ];
 
-/** Limits on more than half of the pages about volumes. */
+/** Limits on more than half of the sections about volumes. */
 const SHARED = limitsOf(Object.values(VOLUMES).flat()).filter(
   (sentence) =>
     Object.values(VOLUMES).filter((variants) => limitsOf(variants).includes(sentence)).length >
     Object.keys(VOLUMES).length / 2,
 );
-const SHARED_HEADING = 'Often lost';
-const SHARED_LINK = `README.md#${SHARED_HEADING.toLowerCase().replaceAll(' ', '-')}`;
+const SHARED_SECTION = 'often-lost';
 /** What a shared limit is about: its words before the explanation. */
 const subjectOf = (sentence: string): string => sentence.split(/[:,]/)[0] ?? '';
 
 const toList = (sentences: readonly string[]): string =>
   sentences.map((sentence) => `- ${sentence}`).join('\n');
 
-/** A call without options says so if the page also has that method with options. */
+/** A call without options says so if the section also has that method with options. */
 function labelOf({ call }: Variant, variants: readonly Variant[]): string {
   const isDefault =
     call.endsWith('()') && variants.some((other) => other.call.startsWith(`${call.slice(0, -1)}{`));
   return `\`${call}\`${isDefault ? ' with its default options' : ''}`;
 }
 
-/** What no method of the page restores, then what only some of them don't. */
-function listsOf(page: string, variants: readonly Variant[]): string[] {
+/** What no method of the section restores, then what only some of them don't. */
+function listsOf(section: string, variants: readonly Variant[]): string[] {
   const groups = groupBy(limitsOf(variants), (sentence) =>
     variants
       .filter(({ limits }) => limits.includes(sentence))
@@ -83,43 +82,37 @@ function listsOf(page: string, variants: readonly Variant[]): string[] {
       .join(' or '),
   );
   const all = variants.map((one) => labelOf(one, variants)).join(' or ');
-  const also = [...groups].some(([names]) => names === all) ? 'also ' : '';
+  const opening = groups.has(all) ? 'Also not restored' : 'Not restored';
   return [...groups]
     .sort(([a], [b]) => Number(b === all) - Number(a === all))
     .flatMap(([names, sentences]) => {
-      const shared = page in VOLUMES ? sentences.filter((one) => SHARED.includes(one)) : [];
+      const shared = section in VOLUMES ? sentences.filter((one) => SHARED.includes(one)) : [];
       const own = sentences.filter((one) => !shared.includes(one));
-      const links = shared.map((one) => `[${subjectOf(one)}](${SHARED_LINK})`);
+      const links = shared.map((one) => `[${subjectOf(one)}](#${SHARED_SECTION})`).join('; ');
       return [
-        ...(names === all ? [] : [`If you use ${names}, the following is ${also}not restored:`]),
-        toList([...own, ...links]),
+        names === all ? '**Not restored:**' : `**${opening}** by ${names}:`,
+        toList([...own, ...(links === '' ? [] : [links])]),
       ];
     });
 }
 
-const COMMENT = '<!-- npm run docs -->';
-/** To the next heading: nothing else is written there. */
-const GENERATED = new RegExp(`${COMMENT}\n[^]*?(?=\n#|$)`);
+/** From the comment to the next heading: nothing else is written there. */
+const GENERATED = /(<!-- npm run docs: ([\w-]+) -->)\n[^]*?(?=\n#|$)/g;
 
-async function expectGenerated(page: string, heading: string, lists: readonly string[]): Promise<void> {
-  const file = join(import.meta.dirname, '../../../../../docs/reference/methods', `${page}.md`);
+test('docs/reference/methods.md lists the limits (npm run docs updates it)', async () => {
+  const file = join(import.meta.dirname, '../../../../../docs/reference/methods.md');
   const text = await readFile(file, 'utf8');
-  const [, section = ''] = text.split(`# ${heading}\n`);
-  expect(section.split('\n#')[0]).toContain(COMMENT);
-  const expected = text.replace(GENERATED, () => `${[COMMENT, ...lists].join('\n\n')}\n`);
+  const sections = [...text.matchAll(GENERATED)].map((match) => match[2]);
+  expect(new Set(sections)).toEqual(new Set([SHARED_SECTION, ...Object.keys(SECTIONS)]));
+  const expected = text.replaceAll(GENERATED, (_, comment: string, section: string) => {
+    const variants = SECTIONS[section];
+    return `${[comment, ...(variants ? listsOf(section, variants) : [toList(SHARED)])].join('\n\n')}\n`;
+  });
   await expect(expected).toMatchFileSnapshot(file);
-}
+});
 
-test.for(Object.entries(PAGES))(
-  'docs/reference/methods/%s.md lists the limits (npm run docs updates it)',
-  ([page, variants]) => expectGenerated(page, 'Not restored', listsOf(page, variants)),
-);
-
-test('README.md explains the limits that pages only name (npm run docs updates it)', () =>
-  expectGenerated('README', SHARED_HEADING, [toList(SHARED)]));
-
-test('every method is on a page', () => {
-  const named = Object.values(PAGES).flatMap((variants) => variants.map(({ name }) => name));
+test('every method has a section', () => {
+  const named = Object.values(SECTIONS).flatMap((variants) => variants.map(({ name }) => name));
   for (const name of Object.keys(methods))
     expect(named).toContain(name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`));
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type CheckRow, exemptionOf } from '../../../../../src/pipeline/verify/checks/row.ts';
 import { CHECKS } from '../../../../../src/pipeline/verify/checks/table.ts';
+import { groupBy } from '../../../../../src/support/backports/backports.ts';
 import { ROOT } from '../../../../support/program.ts';
 
 const row: CheckRow = { kind: 'new', stage: 'data', make: () => [], rule: [] };
@@ -27,19 +28,20 @@ test('`restore` runs nothing of the stage that may destroy data', () => {
 
 test('the manual lists every exemption; `npm run docs` writes them', async () => {
   const page = join(ROOT, 'docs/reference/checks.md');
-  const [before] = (await readFile(page, 'utf8')).split('| kind | skipped by |');
+  const marker = '<!-- npm run docs -->\n';
+  const [before] = (await readFile(page, 'utf8')).split(marker);
   const names = {
-    yaml: 'drill file',
-    job: 'backup job drill',
-    typescript: 'TypeScript drill',
+    yaml: 'a drill file',
+    job: 'a backup job drill',
+    typescript: 'a TypeScript drill',
     restore: '`restore`',
   };
-  const lines = RUNNERS.flatMap((runner) =>
-    CHECKS.filter((one) => exemptionOf(one, runner)).map(
-      (one) => `| \`${one.kind}\` | ${names[runner]} | ${exemptionOf(one, runner)} |\n`,
-    ),
-  );
-  await expect(
-    `${before}| kind | skipped by | reason |\n| --- | --- | --- |\n${lines.join('')}`,
-  ).toMatchFileSnapshot(page);
+  const tables = RUNNERS.map((runner) => {
+    const skipped = CHECKS.filter((one) => exemptionOf(one, runner));
+    const rows = [...groupBy(skipped, (one) => exemptionOf(one, runner))].map(
+      ([reason, checks]) => `| ${checks.map(({ kind }) => `\`${kind}\``).join(', ')} | ${reason} |\n`,
+    );
+    return `\n| skipped by ${names[runner]} | reason |\n| --- | --- |\n${rows.join('')}`;
+  });
+  await expect(`${before}${marker}${tables.join('')}`).toMatchFileSnapshot(page);
 });

@@ -1,4 +1,4 @@
-// A team with its own keys wants a night with a loss to look better. What `verify` can't see is in docs/guides/5-evidence.md, as a limit.
+// A team with its own keys wants a night with a loss to look better. What `verify` can't see is in docs/reference/evidence.md, as a limit.
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
