@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { InstalledPackage } from '../support/installed-package.ts';
+import { takePicture } from '../support/manual/pictures.ts';
 
 const RESTORED = {
   example: ['db', 'uploads'],
@@ -34,4 +35,10 @@ test('the example recovers from every failure, and restores only what is lost', 
     expect(report.artifacts.map(({ name }) => name.split(': ')[0]).toSorted(), drill).toEqual(restored);
     expect(report.actual.lostWrites, drill).toBe(restored.length > 0 ? 2 : 0);
   }
+  if (process.env['UPDATE_SAMPLE'])
+    await takePicture(
+      'run',
+      await readFile(join(project.home, 'reports/latest/index.html'), 'utf8'),
+      '.failures table',
+    );
 });

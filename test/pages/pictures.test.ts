@@ -1,4 +1,4 @@
-// The pictures of the manual that need no drill. UPDATE_SAMPLE=1 writes them; test/support/manual/record-sample.ts takes the others.
+// The pictures of the manual that need no drill. UPDATE_SAMPLE=1 writes them; test/support/manual/record-sample.ts and test/failures/example.test.ts take the others.
 import { describe, expect, test } from 'vitest';
 import { takePicture } from '../support/manual/pictures.ts';
 import { needs } from '../support/needs.ts';
@@ -9,7 +9,6 @@ const pages = [...(await samplePages()).values()];
 describe('the pictures of the manual', needs('Chromium'), () => {
   test.for([
     ['runbook', 'id="rehearsal-1"', '[aria-labelledby="rehearsal-1"]'],
-    ['run', 'shop-job.power-cut', '.failures'],
     ['all-runs', 'id="nights"', 'body'],
     ['period', 'Evidence of a period', 'body'],
   ] as const)('%s shows a part that its page still has', async ([name, text, part]) => {
