@@ -1889,6 +1889,12 @@ project-not-in-manifest:
       project: shop
     text: the manifest has no project shop
     advice: Write the manifest while the containers exist, and use production's project name in the drill
+quorum-not-restored:
+  - params:
+      running: 1
+      managers: 3
+    text: "the recovery did not restore the quorum: only 1 of 3 managers runs, so the swarm has no leader"
+    advice: In `recover`, call `recoveries.forceNewCluster()` before you replace the lost managers
 raft-has-wrong-address:
   - subject: m1
     params:

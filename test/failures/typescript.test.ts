@@ -1,5 +1,4 @@
 // Failures and recoveries as functions: two new scenarios, and recoveries with a mistake.
-import { expect } from 'vitest';
 import { green, red, testVariants } from './support/variants.ts';
 
 const THREE_MANAGERS = { managers: 3 };
@@ -45,11 +44,6 @@ await testVariants({
   'not-forced': {
     fields: { nodes: THREE_MANAGERS, disaster: 'quorum-lost' },
     code: 'recover: (app) => lib.recoveries.replaceLostNodes(app.swarm)',
-    expected: {
-      '.quorum-lost': {
-        verdict: 'not-recovered',
-        more: ({ reason }) => expect(reason).toMatch(/does not have a leader|quorum/),
-      },
-    },
+    expected: { '.quorum-lost': red('quorum-not-restored', { running: 1, managers: 3 }) },
   },
 });

@@ -25,7 +25,7 @@ import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 import { writeMarker } from '../../pipeline/verify/baseline/job/markers.ts';
 import { deploySeeded, type Seeded } from './deploy-seeded.ts';
 import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
-import { finishRecovery } from './recovery/finish.ts';
+import { explainFailedRecovery, finishRecovery } from './recovery/finish.ts';
 import { type OwnFailure, type PlannedFailure, selectFailures } from './select-failures.ts';
 import { strike, type Struck } from './strike.ts';
 import { copyIn, takeBackup, type TakenBackup } from './take-backup.ts';
@@ -105,7 +105,11 @@ function planOf(
 
     cause: (seeded, backup, context) => strike(failure, { drill, seeded, backup, ...context }),
     async recover({ app, aftermath, recovery }) {
-      await failure.failure.recover(app, aftermath);
+      try {
+        await failure.failure.recover(app, aftermath);
+      } catch (error) {
+        await explainFailedRecovery(recovery, error);
+      }
       await finishRecovery(recovery);
     },
     awaitAnswer: (struck) => verifyJob(read, struck, verify),

@@ -9,7 +9,7 @@ import { found } from '../../../pipeline/verify/baseline/job/wording.ts';
 import { inspectContainers, isRunning } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { adviceOf } from '../../../model/finding.ts';
 import { minutes } from '../../../support/clock.ts';
-import { finding } from '../../../support/errors.ts';
+import { DrillError, finding, reasonOf } from '../../../support/errors.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import { operatorCommand, reportFact, step, withoutFacts } from '../../../support/trace.ts';
 import type { Recovery } from './recovery.ts';
@@ -44,10 +44,28 @@ export async function finishRecovery(recovery: Recovery): Promise<void> {
   );
 }
 
-async function requireAllNodes({ swarm, nodes }: Session): Promise<void> {
+/** Without a leader, Docker says so or only times out. @throws the error, or a finding that names the lost quorum */
+export async function explainFailedRecovery({ session }: Recovery, error: unknown): Promise<never> {
+  const lacksLeader =
+    (error instanceof DrillError && error.code === 'no-manager') ||
+    reasonOf(error).includes('does not have a leader');
+  if (!lacksLeader) throw error;
+  const managers = session.nodes.nodes.filter(({ role }) => role === 'manager');
+  const names = await listRunning(session);
+  const { length: running } = managers.filter(({ name }) => names.includes(name));
+  if (running === 0 || running > managers.length / 2) throw error;
+  const fault = found('quorum-not-restored', { running, managers: managers.length });
+  throw finding(fault.text, { code: fault.code, hint: adviceOf(fault), findings: [fault], cause: error });
+}
+
+async function listRunning({ swarm }: Session): Promise<string[]> {
   const states = await Promise.all(swarm.nodes.map((node) => node.containerState()));
-  const running = swarm.nodes.filter((_, index) => states[index] === 'running').map(({ name }) => name);
-  const missing = nodes.nodes.map(({ name }) => name).filter((name) => !running.includes(name));
+  return swarm.nodes.filter((_, index) => states[index] === 'running').map(({ name }) => name);
+}
+
+async function requireAllNodes(session: Session): Promise<void> {
+  const running = await listRunning(session);
+  const missing = session.nodes.nodes.map(({ name }) => name).filter((name) => !running.includes(name));
   if (missing.length === 0) return;
   const fault = found('nodes-not-recovered', { nodes: missing });
   throw finding(fault.text, { code: fault.code, hint: adviceOf(fault), findings: [fault] });

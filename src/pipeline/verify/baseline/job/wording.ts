@@ -54,6 +54,11 @@ export const found = defineFindings({
       'In `recover`, call `app.replaceNodes()` for destroyed nodes, and `undo()` of the disaster for stopped ones',
   }),
 
+  'quorum-not-restored': ({ running, managers }: { running: number; managers: number }) => ({
+    text: `the recovery did not restore the quorum: only ${running} of ${managers} managers ${running === 1 ? 'runs' : 'run'}, so the swarm has no leader`,
+    advice: 'In `recover`, call `recoveries.forceNewCluster()` before you replace the lost managers',
+  }),
+
   'data-not-survived': ({ subject, ...damaged }: { subject: string } & Names) => ({
     text: `${subject} was damaged, and the recovery did not restore it${damaged.total > 0 ? ` (lost or changed: ${listNames(damaged)})` : ''}`,
     advice:

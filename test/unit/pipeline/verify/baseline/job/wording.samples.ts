@@ -16,6 +16,7 @@ export const samples: Samples<typeof found> = {
   ],
   'job-on-other-node': [{ ...elsewhere, service: 'backup', at: 'deploy/shop.yml, line 12' }, elsewhere],
   'nodes-not-recovered': [{ nodes: ['manager-2', 'manager-3'] }],
+  'quorum-not-restored': [{ running: 1, managers: 3 }],
   'data-not-survived': [
     { subject: 'database shop', names: ['orders'], total: 1 },
     { subject: 'volume uploads', names: [], total: 0 },
