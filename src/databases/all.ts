@@ -1,4 +1,5 @@
 // Every database that swarm-drill knows. A further one is a folder, and a line in this list.
+import type { Alone } from './alone.ts';
 import { COUCHDB } from './couchdb/couchdb.ts';
 import type { DataStore } from './data-store.ts';
 import type { Database, EmbeddedDatabase, Programs } from './database.ts';
@@ -60,6 +61,12 @@ export const DATA_STORES: readonly DataStore[] = DATABASES.filter(
   (one): one is DataStore => 'writtenBy' in one,
 );
 export const SQL_SERVERS: readonly SqlServer[] = [...new Set(DATABASES.flatMap(({ sql }) => sql ?? []))];
+
+export type StandaloneDatabase = (Database | EmbeddedDatabase) & { readonly kind: string; readonly alone: Alone };
+/** Those whose dump a drill can test without a compose file. */
+export const STANDALONE: readonly StandaloneDatabase[] = KNOWN.filter(
+  (one): one is StandaloneDatabase => one.alone !== undefined,
+);
 
 export const DUMPS = Object.fromEntries(
   KNOWN.flatMap(({ kind, dumps }) => (dumps ? [[kind, dumps]] : [])),

@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream';
 import type { ServiceRef } from '../lab/containers/task.ts';
 import type { Volume } from '../lab/containers/volume.ts';
+import type { Alone } from './alone.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
@@ -32,6 +33,8 @@ export interface Database {
   readonly dumpedBy?: RegExp;
   /** Set if a drill loads its dumps by itself. */
   readonly dumps?: Dumps;
+  /** Set if a drill can test its dump without a compose file. */
+  readonly alone?: Alone;
   /** Backups that have the files of its server. */
   readonly physical?: readonly PhysicalBackup[];
   /** Set if it answers SQL. It then loads its dumps while it runs. */
@@ -61,6 +64,7 @@ export interface EmbeddedDatabase {
   readonly name: string;
   readonly kind: string;
   readonly dumps: Dumps;
+  readonly alone: Alone;
   /** Whether applications call their databases so. */
   isCalled(path: string): boolean;
   /** Whether it is such a file, by its first bytes. */

@@ -72,6 +72,8 @@ export interface Loaded {
   readonly unproven?: Finding | undefined;
   /** Why the drill could not count what it brought: its numbers are 0 then. */
   readonly uncounted?: string;
+  /** Those that `createsRoles` has added. */
+  readonly createdRoles?: readonly string[];
   /** Whether it has roles, and none with a password. */
   readonly hasLostPasswords?: boolean;
 }

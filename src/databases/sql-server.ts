@@ -58,7 +58,7 @@ export interface SqlServer {
     createsTables: () => Promise<boolean>,
   ) => Promise<void>;
   /** @param roles for a database whose dumps have them apart @throws DrillError a finding with the server's own reason */
-  readonly load: (server: ServerRef, dump: Readable, roles: Readable | undefined) => Promise<Loaded>;
+  readonly load: (server: LoadingServer, dump: Readable, roles: Readable | undefined) => Promise<Loaded>;
 
   /** What `openData` leaves out of the schema. */
   readonly notCompared: string;
@@ -86,6 +86,11 @@ export interface PgOptions {
 export interface ServerRef extends ServiceRef {
   /** Default: the one that the image created. */
   readonly database?: string;
+}
+
+export interface LoadingServer extends ServerRef {
+  /** Whether to create, without login, the roles that the dump names and the server lacks. Default false. */
+  readonly createsRoles?: boolean;
 }
 
 export interface NamedService extends ServiceRef {

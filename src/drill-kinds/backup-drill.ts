@@ -7,7 +7,7 @@ import { STORED_BACKUP } from '../drill/failure-class.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { reportFact } from '../support/trace.ts';
-import { BackupDrill, type BackupDrillInput } from '../project/drill-file/definition.ts';
+import { BackupDrill, type BackupDrillInput, isDumpAlone } from '../project/drill-file/definition.ts';
 import { askRestored } from '../pipeline/verify/expect/ask-restored.ts';
 import { questionsOf } from '../pipeline/verify/expect/questions-of-drill.ts';
 import { findBackup, findOptionsOf, listBackups, readExternals } from './stored-backup/find-backup.ts';
@@ -33,6 +33,7 @@ import { readFields } from '../project/drill-file/read-fields.ts';
 import { sourcesOf, storesOf } from '../pipeline/locate/find-stored.ts';
 import { findManifests } from '../pipeline/locate/find-manifests.ts';
 import { reportProduction } from '../pipeline/verify/production/report-production.ts';
+import { hasNoApplication } from '../pipeline/deploy/session.ts';
 import { describeOptionsError } from '../support/schema-issues.ts';
 
 /** The fields of a `<name>.drill.yml`. With `backup`, `seed` and `disaster` may be functions, `recover` replaces the recovery, and `verify` adds checks. */
@@ -122,6 +123,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
   if (read instanceof DrillError) return declareLost(file, written, read);
   const { drill, base } = read;
   const restorer = restorerOf(read);
+  const runner = isDumpAlone(written) ? 'dump' : 'yaml';
   const plan: BackupPlan<FoundBackup, RestoredStacks> = {
     kind: 'stored-backup',
     ...describeConditions(read),
@@ -167,6 +169,8 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     }),
     async answers({ restored, reports }) {
       const { session, questions, answers, startedAt, runbook, found } = restored;
+      // The servers have answered when their rows were counted.
+      if (questions.length === 0 && runner === 'dump') return { answered: true };
       // A manifest may prove the data without an expectation. The recovery then ends when the services run.
       if (questions.length === 0 && found.manifests?.usable[0])
         return { answered: await areServicesUp(restored, { drillFile: file, reports }) };
@@ -176,14 +180,14 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     },
 
     verify: ({ restored, reports }) =>
-      selectChecks(restored, { runner: 'yaml', stages: ['arrival', 'data'], drillFile: file, reports }),
+      selectChecks(restored, { runner, stages: ['arrival', 'data'], drillFile: file, reports }),
     async recordFacts({ restored }) {
       const { asked, found } = restored;
       if (found.manifests) await reportProduction(asked, found.manifests);
       await recordNewestRecords(restored);
     },
     controls: ({ restored, reports, spare }) =>
-      selectChecks(restored, { runner: 'yaml', stages: ['controls'], drillFile: file, reports, spare }),
+      selectChecks(restored, { runner, stages: ['controls'], drillFile: file, reports, spare }),
     coverage: ({ restored, results }) => coverageOfStack(restored, results),
   };
   const declared = declare(drill.title ?? titleOf(read), file, plan);
@@ -193,6 +197,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 
 /** A backup that lacks the compose files is a result, as is one that lacks a dump. */
 function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
+  const isAlone = isDumpAlone(written);
   const fail = (): never => {
     throw lost;
   };
@@ -203,9 +208,10 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
     objectives: objectivesOf(written),
     ...(written.tags && { tags: written.tags }),
     ...(written.formerly !== undefined && { formerly: written.formerly }),
+    ...(isAlone && { hasNoApplication: true }),
     scope: scopeOf(written),
     ofMachine: () => findMachineNeeds(written, dirname(file)),
-    check: async () => [{ subject: 'compose files', state: 'missing', detail: lost.message, fix: lost.hint }],
+    check: async () => [{ subject: isAlone ? 'restore' : 'compose files', state: 'missing', detail: lost.message, fix: lost.hint }],
     listBackups: async () => [],
     find: () => Promise.reject(lost),
     // The drill ends with `find`.
@@ -218,7 +224,7 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
     controls: fail,
     coverage: fail,
   };
-  const title = written.title ?? 'does the last backup have the compose files?';
+  const title = written.title ?? (isAlone ? 'restore of a dump' : 'does the last backup have the compose files?');
   const declared = declare(title, file, plan);
   readOfDrills.set(declared, lost);
   return declared;
@@ -237,11 +243,17 @@ export function readOf(drill: Drill): ReadDrill | undefined {
 const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
   failure: STORED_BACKUP,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
-  ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
+  ...(hasNoApplication({ stacks })
+    ? { hasNoApplication: true as const, hasFilesInBackup: true as const }
+    : !runbook && stacks.length > 0 && { isRestorable: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
 });
 
 function titleOf({ stacks, runbook }: ReadDrill): string {
+  if (hasNoApplication({ stacks })) {
+    const images = stacks.flatMap(({ services }) => services.flatMap((one) => (one.database ? one.image : [])));
+    return `restore of a dump${images.length === 0 ? '' : ` into ${[...new Set(images)].join(', ')}`}`;
+  }
   const names = stacks.map(({ name }) => name).join(', ');
   return runbook
     ? `restore of ${names || 'everything'} with ${runbook.name}`

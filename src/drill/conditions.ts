@@ -83,7 +83,9 @@ export interface Conditions {
   readonly inParts?: readonly string[];
   /** Set if it restores a project of `docker compose`: its report then speaks of no swarm. */
   readonly isProject?: true;
-  /** @internal Set if its compose files come from the backup. */
+  /** @internal Set if it restores dumps alone. */
+  readonly hasNoApplication?: true;
+  /** @internal Set if it reads the backup when it is loaded: for its compose files, or for the version of a dump. */
   readonly hasFilesInBackup?: true;
   /** @internal Set if `swarm-drill restore` does the same on a real engine. */
   readonly isRestorable?: true;

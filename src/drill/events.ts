@@ -174,6 +174,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly earlier?: string;
       /** The entries of which it restores only a part. */
       readonly inParts?: readonly string[];
+      /** Set if it restores dumps alone. */
+      readonly hasNoApplication?: true;
       /** Set if it restores a project of `docker compose`. */
       readonly isProject?: true;
       /** The command that does the same restore on a real engine, if there is one. */

@@ -38,6 +38,7 @@ export interface RunRequest
   readonly rto?: Seconds;
   readonly rpo?: Seconds;
   readonly jobs?: number;
+  readonly dumps?: RunSettings['dumps'];
   readonly drillLimit?: Seconds;
   readonly check: boolean;
 }
@@ -70,7 +71,8 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
   // While the lab opens, one processor is free.
-  const accounting = once(() => inBackground(() => accountFor(drills, run.directory)));
+  const ofProject = drills.filter(({ name }) => !run.dumps?.[name]);
+  const accounting = once(() => inBackground(() => accountFor(ofProject, run.directory)));
   const inLabs = { ...request, checking, onReady: () => void accounting() };
   try {
     await interruption.orStopped(runInLabs(selection, inLabs, run, view, interruption));

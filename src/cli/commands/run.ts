@@ -20,12 +20,14 @@ import {
   parseShard,
   parseSize,
   parseWait,
+  repeated,
   signingKeyFdOption,
   signingKeyOption,
   offlineOption,
   redactOption,
   verboseOption,
 } from './options.ts';
+import { readSubjects } from './run-subjects.ts';
 import { warnOfNoDrills } from './run-nothing.ts';
 import { askForBackup } from '../../sources/asked.ts';
 
@@ -37,11 +39,15 @@ interface Options extends Omit<RunRequest, 'reports'> {
   readonly shard?: Shard;
   readonly lastGood?: boolean;
   readonly inFull?: string;
+  readonly image?: readonly string[];
+  readonly key?: string;
+  readonly passphraseFile?: string;
 }
 
 const examples = `
 Examples:
   swarm-drill run                                  every drill
+  swarm-drill run backups/shop.dump                a database dump alone, without a drill file
   swarm-drill run shop --rto 120                   one drill, with another objective
   swarm-drill run shop --keep                      keeps the swarm for inspection
   swarm-drill run shop --seed 5eed --size medium
@@ -55,7 +61,10 @@ Exit codes: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage error, 75 ano
 
 export const runSubcommand = new Command('run')
   .description('run drills (default: all) and write their reports')
-  .argument('[drill...]', 'names of drills, see `swarm-drill list`, or paths of their files')
+  .argument('[drill...]', 'names of drills, see `swarm-drill list`, or paths of their files or of database dumps')
+  .option('--image <image>', 'for a dump: the image of its server (default: the one that the dump needs)', repeated(String))
+  .option('--key <file>', 'for an encrypted dump: the age identity or GPG key')
+  .option('--passphrase-file <file>', 'for an encrypted dump: the file with its passphrase')
   .option('--tag <tag>', 'only drills with this tag: smoke, nightly or weekly (repeatable)', collectTag)
   .option(
     '--pass-with-no-drills',
@@ -121,7 +130,7 @@ export const runSubcommand = new Command('run')
   .option('--no-check', 'skip the type check of TypeScript drills')
   .addOption(jsonOption('the result (run.json)'))
   .addHelpText('after', examples)
-  .action(async (names: string[], options: Options) => {
+  .action(async (words: string[], options: Options) => {
     const {
       tag: tags = [],
       lastFailed = false,
@@ -130,6 +139,9 @@ export const runSubcommand = new Command('run')
       lastGood,
       passWithNoDrills,
       inFull,
+      image: _image,
+      key: _key,
+      passphraseFile: _passphraseFile,
       ...request
     } = options;
     if (inFull !== undefined) (await import('../../runner/in-full.ts')).writeInFull(inFull, reports);
@@ -143,10 +155,11 @@ export const runSubcommand = new Command('run')
       });
     }
     askForBackup(request.at);
-    const selection = await select({ names, tags, passWithNoDrills, lastFailed, shard, reports });
+    const { names, files, ...ofSubjects } = await readSubjects(words, { ...options, reports });
+    const selection = await select({ names, files, tags, passWithNoDrills, lastFailed, shard, reports });
     if (selection.drills.length === 0) return warnOfNoDrills(tags);
     const run = lastGood
       ? (await import('../../runner/last-good.ts')).findLastGood
       : (await import('../../runner/run.ts')).runDrills;
-    process.exitCode = await run(selection, { reports, ...request });
+    process.exitCode = await run(selection, { reports, ...request, ...ofSubjects });
   });

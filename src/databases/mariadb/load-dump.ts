@@ -8,7 +8,7 @@ import { step } from '../../support/trace.ts';
 import { inServiceCommand } from '../../lab/containers/operator-command.ts';
 import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
-import { findMissingDefiners } from './load/definers.ts';
+import { createDefiners, findMissingDefiners } from './load/definers.ts';
 import { loadSql, requireNone } from './load/load.ts';
 import { warnOfLostCharacters } from './lost-characters.ts';
 import { findServer, LOAD_OPTIONS, query, type MariadbService } from './server.ts';
@@ -34,6 +34,8 @@ export interface LoadedDump {
   readonly isKnownComplete: boolean;
   /** Why the drill could not count what it brought: its numbers are 0 then. */
   readonly uncounted?: string;
+  /** The accounts that `createsRoles` has added. */
+  readonly createdRoles?: readonly string[];
 }
 
 /** What a server says to an account that may not do everything. */
@@ -43,6 +45,8 @@ const NO_RIGHT = /ERROR (?:1044|1045|1142|1227|1370|1419) /;
 export interface LoadOptions {
   /** For a dump that names no database. Default: that of the service. It is created if it is missing. */
   readonly database?: string;
+  /** Whether to create, locked, the accounts that the dump names as a DEFINER and the server lacks. Default false. */
+  readonly createsRoles?: boolean;
 }
 
 /**
@@ -53,7 +57,7 @@ export interface LoadOptions {
 export async function loadMariadbDump(
   service: MariadbService,
   dump: Readable,
-  { database }: LoadOptions = {},
+  { database, createsRoles = false }: LoadOptions = {},
 ): Promise<LoadedDump> {
   const server = await findServer(service);
   const preferred = database ?? server.database;
@@ -85,6 +89,7 @@ export async function loadMariadbDump(
       const databases = own.length > 0 ? own : all;
       return {
         databases,
+        created: createsRoles && { createdRoles: await createDefiners(server, databases) },
         counted: await countDatabases(server, databases, preferred),
         definers: await findMissingDefiners(server, databases),
         lost: await warnOfLostCharacters(server, databases, notes.characterSets),
@@ -112,6 +117,7 @@ export async function loadMariadbDump(
     rows: Object.values(tables).reduce((sum, rows) => sum + rows, 0),
     counted,
     ...warnOf([...warnings, ...found.lost]),
+    ...found.created,
     database: databases.find((name) => name === preferred) ?? first,
     databases,
     isKnownComplete,

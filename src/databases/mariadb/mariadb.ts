@@ -1,11 +1,9 @@
 // MariaDB and MySQL: what tells their services and their dumps.
 import type { Database } from '../database.ts';
 import { databaseField, type Dumps, dumpsField } from '../dumps.ts';
+import { MARIADB_ALONE, MYSQL_ALONE, START } from './alone.ts';
 import { BY_MARIADB_BACKUP, BY_XTRABACKUP } from './physical/backups.ts';
 import { MARIADB_SERVER } from './sql-server.ts';
-
-/** databack/mysql-backup has its own program, written in Go. */
-const START = /(?:MySQL|MariaDB) dump|mysqldump|^-- Go SQL Dump/i;
 
 const DUMPS: Omit<Dumps, 'fields'> = {
   family: 'mysql',
@@ -36,6 +34,7 @@ export const MARIADB = {
     alsoOf: 'mysql',
   },
   dumps: { ...DUMPS, fields: { mariadb: dumpsField, database: databaseField } },
+  alone: MARIADB_ALONE,
   physical: [BY_MARIADB_BACKUP],
 } as const satisfies Database;
 
@@ -50,5 +49,6 @@ export const MYSQL = {
   },
   isToldByData: true,
   dumps: { ...DUMPS, fields: { mysql: dumpsField, database: databaseField } },
+  alone: MYSQL_ALONE,
   physical: [BY_XTRABACKUP],
 } as const satisfies Database;

@@ -69,8 +69,8 @@ export const MARIADB_SERVER: SqlServer = {
   openRows: async (service) => [await openMariadbRows(service)],
   openData: openMariadbData,
   listAccounts,
-  load: ({ database, ...service }, dump) =>
-    loadMariadbDump(service, dump, database === undefined ? {} : { database }),
+  load: ({ database, createsRoles = false, ...service }, dump) =>
+    loadMariadbDump(service, dump, { createsRoles, ...(database !== undefined && { database }) }),
 
   notCompared: "statistics, the history of system-versioned tables, and the image's own accounts",
   ownTable: {

@@ -140,6 +140,18 @@ export const MONGODB = {
     ),
   ],
   writtenBy: 'mongodump',
+  alone: {
+    wrote: ({ text }) => text.startsWith(START_OF_ARCHIVE),
+    imageFor({ text }) {
+      // In the BSON of an archive, or in prelude.json.
+      const [, version] = /(?:server_version\0.{4}|"ServerVersion":\s*")(\d+\.\d+)/s.exec(text) ?? [];
+      return version && `mongo:${version}`;
+    },
+    usualImage: 'mongo:8.0',
+    service: () => ({ environment: { MONGO_INITDB_DATABASE: 'test' } }),
+    entry: (path) => ({ load: path }),
+    inDirectory: [/^(?:[^/]+\/)?prelude\.json(?:\.gz)?$/, /^(?:[^/]+\/)?[^/]+\.metadata\.json(?:\.gz)?$/],
+  },
   tool: () => MONGORESTORE,
   isSetUp: listensToOthers,
   notReady:

@@ -10,6 +10,7 @@ import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
 import { SELECT_WRITTEN } from './dump-contents.ts';
 import { Loading } from './load/loading.ts';
+import { NamedRoles } from './load/named-roles.ts';
 import { findServer, type PostgresService, HOW_TO_LET_IN, type PostgresServer } from './server.ts';
 import { askOwn, cannotAsk, unasked, COUNT_YOURSELF } from '../../support/own-question.ts';
 import { notCounted, type Loaded } from '../dumps.ts';
@@ -20,6 +21,8 @@ export interface LoadOptions {
   readonly roles?: Readable;
   /** Whether to create the database first, if there is none. Default false: the image has created the one that it is told to. */
   readonly createDatabase?: boolean;
+  /** Whether to create, without login, the roles that the dump names and the server lacks. Default false. */
+  readonly createsRoles?: boolean;
 }
 
 /**
@@ -31,11 +34,12 @@ export interface LoadOptions {
 export async function loadPostgresDump(
   service: PostgresService,
   dump: Readable,
-  { roles, createDatabase = false }: LoadOptions = {},
+  { roles, createDatabase = false, createsRoles = false }: LoadOptions = {},
 ): Promise<Loaded> {
   const server = await findServer(service);
   const opened = await openDump(dump);
-  const loading = new Loading(server);
+  const named = createsRoles ? new NamedRoles(server) : undefined;
+  const loading = new Loading(server, named && { beforeStatement: (line) => named.provideFor(line) });
   if (createDatabase)
     await loading.run(
       server.maintenance,
@@ -79,6 +83,7 @@ export async function loadPostgresDump(
     /** Names of another database than the service's own have it in front. */
     counted,
     ...loading.warned,
+    ...(named && { createdRoles: named.created }),
     /** As after `pg_dumpall --no-role-passwords`. */
     hasLostPasswords:
       [ofRoles?.roles, script.roles].includes('without passwords') &&

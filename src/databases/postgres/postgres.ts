@@ -1,6 +1,7 @@
 // Postgres: what tells its services and its dumps.
 import type { Database } from '../database.ts';
 import { databaseField, dumpsField, textField } from '../dumps.ts';
+import { POSTGRES_ALONE } from './alone.ts';
 import { versionIn } from './load/archive.ts';
 import { POSTGRES_BACKUPS } from './physical/backups.ts';
 import { POSTGRES_SERVER } from './sql-server.ts';
@@ -43,6 +44,7 @@ export const POSTGRES = {
     hasRolesApart: true,
     isFolder: () => true,
   },
+  alone: POSTGRES_ALONE,
   physical: POSTGRES_BACKUPS,
   sql: POSTGRES_SERVER,
 } as const satisfies Database;

@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { Loaded } from '../dumps.ts';
-import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
+import type { LoadingServer, ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { countLivePostgres } from './count-live.ts';
 import { countedName, countPostgres } from './counted.ts';
@@ -80,7 +80,7 @@ const signIn = ({ database, ...service }: ServerRef): Promise<PostgresService> =
   withImageAccount(service, database);
 
 async function load(
-  { database: named, ...service }: ServerRef,
+  { database: named, createsRoles = false, ...service }: LoadingServer,
   dump: Readable,
   roles: Readable | undefined,
 ): Promise<Loaded> {
@@ -88,6 +88,7 @@ async function load(
   const database = named ?? created.database;
   return loadPostgresDump({ ...created, database }, dump, {
     ...(roles && { roles }),
+    createsRoles,
     createDatabase: database !== created.database,
   });
 }

@@ -9,22 +9,34 @@ import { loadSqlite } from './load.ts';
 import { openSqliteRows } from './row-source.ts';
 import { finding } from '../../support/errors.ts';
 
+const START_OF_DUMP = 'PRAGMA foreign_keys=OFF;';
+
+/** No server has to run. The service only owns the volume, and runs the commands of expectations. */
+const IMAGE = 'python:3.13-slim';
+
 export const SQLITE = {
   name: 'SQLite',
   kind: 'sqlite',
   isCalled: (path) => /\.(?:db|sqlite3?)$/i.test(path),
   isFile: ({ kind }) => kind === 'sqlite',
-  isDump: ({ head }) => head.toString('latin1').startsWith('PRAGMA foreign_keys=OFF;'),
+  isDump: ({ head }) => head.toString('latin1').startsWith(START_OF_DUMP),
   openRows: openSqliteRows,
   digestModule: () => readFileSync(join(import.meta.dirname, 'sqlite-digests.py'), 'utf8'),
   advise,
   dumps: {
     fields: {
       sqlite: textField.describe('pattern of the file'),
-      at: textField.describe('its path in the service'),
+      at: textField.optional().describe('its path in the service; required with `stack` or `compose`'),
     },
     family: 'sqlite',
     inVolume: { put },
+  },
+  alone: {
+    wrote: ({ kind, text }) => kind === 'sqlite' || text.startsWith(START_OF_DUMP),
+    imageFor: () => IMAGE,
+    usualImage: IMAGE,
+    service: () => ({ command: ['sleep', 'infinity'] }),
+    entry: (path) => ({ sqlite: path, at: '/data/db.sqlite' }),
   },
 } as const satisfies EmbeddedDatabase;
 

@@ -1,6 +1,7 @@
 // Redis and Valkey: what tells their services and their backups, and how their keys are counted.
 import type { ServiceVolume } from '../../lab/containers/volume.ts';
 import { iterate } from '../../support/backports/collections.ts';
+import type { Alone } from '../alone.ts';
 import { type DumpFromStore, type Dumps, type Loaded, textField } from '../dumps.ts';
 import { called, type FindBackups, foldersWith } from '../find-backups.ts';
 import { fileNamesIn, loadAof, loadRdb, modulesIn } from './load-rdb.ts';
@@ -81,6 +82,22 @@ const OF_BOTH = {
   save,
 } satisfies Partial<Database>;
 
+/** Valkey also states the version of Redis that it is compatible with. */
+const VALKEY_VERSION = /valkey-ver.(\d+\.\d+)/s;
+
+const aloneOf = (name: 'valkey' | 'redis', usualImage: string): Alone => ({
+  wrote: ({ kind, text }) =>
+    (kind === 'rdb' || kind === 'aof') && VALKEY_VERSION.test(text.slice(0, 256)) === (name === 'valkey'),
+  imageFor({ text }) {
+    const [, valkey] = VALKEY_VERSION.exec(text.slice(0, 256)) ?? [];
+    const [, redis] = /redis-ver.(\d+\.\d+)/s.exec(text.slice(0, 256)) ?? [];
+    return valkey === undefined ? redis && `redis:${redis}` : `valkey/valkey:${valkey}`;
+  },
+  usualImage,
+  entry: (path) => ({ [name]: path }),
+  inDirectory: [/^[^/]+\.base\.rdb$/, /^[^/]+\.aof\.manifest$/],
+});
+
 const patternField = textField.describe('pattern of the RDB file, or of the AOF');
 
 export const VALKEY = {
@@ -89,6 +106,7 @@ export const VALKEY = {
   kind: 'valkey',
   images: /^valkey(?:-bundle)?$/,
   dumps: { ...DUMPS, fields: { valkey: patternField } },
+  alone: aloneOf('valkey', 'valkey/valkey:8.1'),
 } as const satisfies Database;
 
 export const REDIS = {
@@ -97,4 +115,5 @@ export const REDIS = {
   kind: 'redis',
   images: /^(?:redis|redis-stack|redis-stack-server)$/,
   dumps: { ...DUMPS, fields: { redis: patternField } },
+  alone: aloneOf('redis', 'redis:8'),
 } as const satisfies Database;

@@ -15,7 +15,7 @@ import { environmentIn } from '../../project/compose/docker-environment.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { describeExternalValues } from '../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
-import type { Session, Stacks } from '../../pipeline/deploy/session.ts';
+import { hasNoApplication, type Session, type Stacks } from '../../pipeline/deploy/session.ts';
 import { type BackupDrill, namesStacks } from '../../project/drill-file/definition.ts';
 import { addedVolumes, isFromBackup, type Target } from '../../project/drill-file/targets.ts';
 import { requireHeaders } from '../../pipeline/verify/expect/header-values.ts';
@@ -93,7 +93,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...origins.missingEntries.map((one) => unproven('restore', describeMissing([one]), describeEntry(one))),
     // A manifest decides whether a directory may be empty.
     ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
-    ...(drill.expect.length === 0 && !manifests?.usable[0]
+    ...(drill.expect.length === 0 && !manifests?.usable[0] && !hasNoApplication(request)
       ? [
           unproven(
             'expect',

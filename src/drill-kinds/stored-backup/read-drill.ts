@@ -4,7 +4,7 @@ import type { NamedImage } from '../../lab/lab.ts';
 import { knowNames } from '../../support/redaction/names.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { imagesOf, readStacks, type Stacks } from '../../pipeline/deploy/session.ts';
-import { type BackupDrill, namesStacks } from '../../project/drill-file/definition.ts';
+import { type BackupDrill, isDumpAlone, namesStacks } from '../../project/drill-file/definition.ts';
 import { pathsIn } from '../../project/drill-file/known-paths.ts';
 import { requirePartsFit } from '../../project/drill-file/may-be-in-parts.ts';
 import { findTargets, type Target, withFullPaths } from '../../project/drill-file/targets.ts';
@@ -16,7 +16,8 @@ import { DrillError, reworded } from '../../support/errors.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../../pipeline/locate/backed-up/allowed.ts';
 import { askedBackup } from '../../sources/asked.ts';
-import type { FindOptions } from '../../pipeline/locate/find-stored.ts';
+import { type FindOptions, storesOf } from '../../pipeline/locate/find-stored.ts';
+import { withServers } from './dump-alone.ts';
 
 export interface ReadDrill extends Stacks {
   /** Absolute path of the drill file. */
@@ -35,13 +36,15 @@ export interface ReadDrill extends Stacks {
 export async function readDrill(
   file: string,
   written: BackupDrill,
-  open?: FindOptions['open'],
+  open: FindOptions['open'] = storesOf(dirname(file)),
 ): Promise<ReadDrill> {
   knowNames(pathsIn(written));
   const base = dirname(file);
-  const read = await readStacks(written, base, askedBackup(), open);
-  const stacks = read.stacks.map(withOneVolume);
-  const drill = withFullPaths(written, stacks);
+  const isAlone = isDumpAlone(written);
+  const fields = isAlone ? await withServers(written, { base, open }) : written;
+  const read = await readStacks(fields, base, askedBackup(), open);
+  const stacks = read.stacks.map((one) => withOneVolume(isAlone ? { ...one, isGenerated: true } : one));
+  const drill = withFullPaths(fields, stacks);
   requireAllowed(stacks, drill, read.leftOut);
   const runbook = drill.runbook && (await planRunbook(drill.runbook, base));
   const targets = readTargets(drill, stacks);

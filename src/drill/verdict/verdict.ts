@@ -19,6 +19,8 @@ export interface Actual extends DataLoss {
 export interface VerdictFacts {
   /** Whether the drill restored a user's own backup: its reasons name things as the user does, and stand for themselves. */
   readonly stored?: boolean;
+  /** Whether it restored dumps alone. */
+  readonly hasNoApplication?: boolean;
   /** Undefined for a journal of 0.2.0 or earlier. */
   readonly basis?: Basis | undefined;
   readonly objectives: RecordedObjectives;
@@ -244,7 +246,8 @@ function recoveredReason(facts: VerdictFacts): string {
     const result = basis.subjects ? passed : 'every write from before the backup was restored';
     return `${time}; ${result}; ${describeBasis(basis)}`;
   }
-  return `${time}; ${writes}${basis ? `; ${describeBasis(basis)}` : ''}`;
+  const limit = facts.hasNoApplication ? '; no application was tested' : '';
+  return `${time}; ${writes}${limit}${basis ? `; ${describeBasis(basis)}` : ''}`;
 }
 
 /** Splits the reason of a verdict into its first problem and the number of the others, such as "2 more problems". */

@@ -186,6 +186,10 @@ function imagesOfService({ image: name, inProject }: ServiceFacts): NamedImage[]
 const pathsFrom = (base: string, paths: string | readonly string[] = []): string[] =>
   [paths].flat().map((path) => resolvePath(base, path));
 
+/** Whether the drill tests dumps alone. */
+export const hasNoApplication = ({ stacks }: Pick<Stacks, 'stacks'>): boolean =>
+  stacks.some(({ isGenerated }) => isGenerated);
+
 /** Returns the services that run in the drill. */
 export const servicesOf = ({ stacks, leftOut }: Pick<Stacks, 'stacks' | 'leftOut'>): ServiceFacts[] =>
   stacks.flatMap(({ services }) => services).filter(({ fullName }) => !leftOut.has(fullName));

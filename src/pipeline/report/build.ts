@@ -64,6 +64,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     failureClass: plan?.failure ?? plan?.title ?? name,
     ...judge({
       stored: plan?.stored === true || plan?.job === true,
+      hasNoApplication: plan?.hasNoApplication === true,
       basis,
       objectives,
       actual,
@@ -89,6 +90,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         ...(newestFiles.length > 0 && { newestFiles }),
         ...(newestRecords.length > 0 && { newestRecords }),
         ...(plan.isProject && { isProject: true }),
+        ...(plan.hasNoApplication && { hasNoApplication: true }),
         ...(plan.restoreCommand !== undefined && { restoreCommand: plan.restoreCommand }),
         ...(restoreForecast && { restoreForecast }),
         ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),

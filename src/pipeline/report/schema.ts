@@ -158,6 +158,7 @@ export const Report = z.object({
         .optional()
         .describe('time of the newest row that was found in each restored dump'),
       isProject: z.literal(true).optional().describe('set for a project of docker compose'),
+      hasNoApplication: z.literal(true).optional().describe('set if the drill restored dumps alone'),
       restoreCommand: z.string().optional().describe('command that does the same restore on a real engine'),
       restoreForecast: RestoreForecast.optional().describe(
         'what that command would say on an empty machine; it does not affect the verdict',

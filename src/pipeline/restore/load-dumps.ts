@@ -5,16 +5,16 @@ import { DUMPS, type SqlKind } from '../../databases/all.ts';
 import { type Dump, openDump } from '../../databases/common/dump-format.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
 import type { DumpFromStore, InVolume } from '../../databases/dumps.ts';
-import { isWithoutServer, sqlServerOf } from '../../databases/recognise.ts';
+import { databaseOf, isWithoutServer, sqlServerOf } from '../../databases/recognise.ts';
 import type { Finding } from '../../model/finding.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import type { StoredItem } from '../../sources/store.ts';
-import { DrillError, reworded } from '../../support/errors.ts';
+import { DrillError, labFailure, reworded } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { hereOf, type ServiceFacts } from '../../project/compose/facts.ts';
 import { inUsersWords } from '../../project/compose/names.ts';
 import type { DatabaseFile, DumpTarget } from '../../project/drill-file/targets.ts';
-import type { Session } from '../deploy/session.ts';
+import { hasNoApplication, type Session } from '../deploy/session.ts';
 import { createDestination } from './files.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
@@ -39,15 +39,20 @@ export async function loadDump(
   const server = {
     swarm: session.swarm,
     service: service.fullName,
+    createsRoles: hasNoApplication(session),
     ...(databaseName !== undefined && { database: databaseName }),
   };
   await sql.makeRoom?.({ ...server, name: service.name }, () => createsTables(item));
   const dump = await (opening ?? openStoredDump(item));
   const load = async (): Promise<Loaded> =>
     sql.load(server, dump.stream, roles && (await openDecrypted(roles)));
-  const { hasLostPasswords = false, ...loaded } = await judged(session, service, dump, () =>
-    load().catch((error: unknown) => explainOnlyRows(error, item)),
+  const { hasLostPasswords = false, createdRoles = [], ...asItIs } = await judged(session, service, dump, () =>
+    load().catch((error: unknown) =>
+      explainOnlyRows(hasNoApplication(session) ? blamePlainServer(error, service) : error, item),
+    ),
   );
+  const loaded =
+    createdRoles.length === 0 ? asItIs : withWarning(asItIs, found('dump-roles-created', { roles: createdRoles }));
   const flaws = target.isFurther ? {} : await findLockedOut(session, target, hasLostPasswords).catch(unasked);
   if (flaws instanceof DrillError)
     return withWarning(
@@ -69,6 +74,17 @@ export const warningsOf = ({ warnings, codedWarnings = [] }: Loaded): Finding[] 
     (warning) =>
       codedWarnings.find(({ text }) => text === warning) ?? found('dump-load-warning', { warning }),
   );
+
+/** The drill has chosen the image itself, so what that lacks is no fault of the backup. */
+function blamePlainServer(error: unknown, service: ServiceFacts): unknown {
+  if (!(error instanceof DrillError)) return error;
+  const { image } = service;
+  const errors = [error.message, ...(error.output ?? '').split('\n')];
+  const lacking = databaseOf(service)?.alone?.findLacking?.(errors, image);
+  if (!lacking) return error;
+  const doubt = found('dump-needs-extension', { image, extensions: lacking.extensions });
+  return labFailure(doubt.text, { code: doubt.code, hint: lacking.advice, findings: [doubt] });
+}
 
 /** @throws the error, or its cause if the dump creates no table */
 async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never> {

@@ -26,6 +26,8 @@ export interface StackFacts {
   readonly variables: readonly Variable[];
   /** Fatal ones first. */
   readonly problems: readonly Problem[];
+  /** Set if swarm-drill wrote it, for dumps without an application. */
+  readonly isGenerated?: true;
   /** Only for a project of `docker compose`. */
   readonly project?: ProjectFacts;
   /** Set if its files come from the backup. All its paths are those of the machine that was backed up then: this machine's mean nothing. */

@@ -66,13 +66,17 @@ export type Source = z.infer<typeof Source>;
 
 const from = Source.optional().describe('where this part is, if it is not in the `from` of the drill');
 
+const image = text
+  .optional()
+  .describe('without `stack` or `compose`: the image of the server. Default: the one that the dump needs');
+
 export type WithFrom<Fields> = Fields extends z.ZodRawShape
-  ? z.ZodObject<Fields & { from: typeof from }, z.core.$strict>
+  ? z.ZodObject<Fields & { from: typeof from; image: typeof image }, z.core.$strict>
   : never;
 
 /** Each database says itself how its dumps and its physical backups are named. */
 const ofDatabases = [...Object.values(DUMPS), ...PHYSICAL_TOOLS].map(({ fields }) =>
-  z.strictObject({ ...fields, from }),
+  z.strictObject({ ...fields, from, image }),
 ) as WithFrom<DumpFields | PhysicalFields>[];
 
 /** What brings one service or volume back. */
@@ -104,6 +108,7 @@ export const RestoreEntry = z.union([
       ),
     stopped: z.boolean().optional().describe('runs the command before the service starts'),
     from,
+    image,
   }),
   z.strictObject({ empty: text.describe('why it needs no restore') }),
   z.strictObject({
@@ -217,7 +222,7 @@ const Fields = z.strictObject({
     })
     .optional()
     .describe(
-      'the name of each stack, with its compose file or files; deployed in this order. Optional with `compose` or a `runbook`',
+      'the name of each stack, with its compose file or files; deployed in this order. Optional with `compose`, a `runbook`, or if `restore` has only dumps',
     ),
   compose: z
     .union([
@@ -308,13 +313,21 @@ const Fields = z.strictObject({
 });
 export const BackupDrill = Fields.superRefine(
   (
-    { stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest, loses, disaster },
+    { stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest, loses, disaster, restore },
     context,
   ) => {
     const refuse = (field: string, message: string): void =>
       context.addIssue({ code: 'custom', path: [field], message, input: {} });
-    if (stack === undefined && compose === undefined && runbook === undefined)
-      refuse('stack', 'expected stacks, a project in `compose`, or a `runbook` that starts them');
+    const isAlone = isDumpAlone({ stack, compose, runbook, swarm, restore });
+    if (stack === undefined && compose === undefined && runbook === undefined && !isAlone)
+      refuse(
+        'stack',
+        'expected stacks, a project in `compose`, a `runbook` that starts them, or only dumps under `restore`',
+      );
+    if (!isAlone && Object.values(restore).some((entry) => 'image' in entry))
+      refuse('restore', '`image` is only for a dump alone: the compose file names the image of each service');
+    if (isAlone && typeof manifest === 'string')
+      refuse('manifest', 'a manifest describes the services of production: it needs `stack` or `compose`');
     if (stack !== undefined && compose !== undefined)
       refuse('compose', 'expected either `stack` or `compose`');
     if (seed !== undefined && backup === undefined)
@@ -358,6 +371,20 @@ export const BackupDrill = Fields.superRefine(
       );
   },
 );
+
+type Subject = Partial<Record<'stack' | 'compose' | 'runbook' | 'swarm', unknown>> & {
+  readonly restore: Readonly<Record<string, object>>;
+};
+
+/** Whether the drill has only dumps, and no application. */
+export function isDumpAlone({ stack, compose, runbook, swarm, restore }: Subject): boolean {
+  const entries = Object.values(restore);
+  return (
+    (stack ?? compose ?? runbook ?? swarm) === undefined &&
+    entries.length > 0 &&
+    entries.every((entry) => [...Object.keys(DUMPS), 'load'].some((field) => field in entry))
+  );
+}
 
 /** In these, 0042 and 1.10 are no numbers. */
 export const TEXT_FIELDS = [

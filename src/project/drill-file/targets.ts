@@ -191,6 +191,11 @@ function findTarget(
     database: 'database' in entry ? entry.database : undefined,
   });
   const at = 'at' in entry ? entry.at : DUMPS[database].inVolume?.at;
+  if (at === undefined && isWithoutServer(database))
+    throw usage(
+      `restore.${name}: the field \`at\` is missing`,
+      'Set `at` to the path of the database file in the service, such as /data/app.db.',
+    );
   return dumps.map((dump, index) => ({
     kind: 'dump',
     ...dump,

@@ -19,6 +19,8 @@ export interface RunSettings extends Pick<
   readonly directory: string;
   /** As named with --engine; none: the one that is found. */
   readonly engines?: readonly string[] | undefined;
+  /** By the name of its drill, the arguments that name a dump on the command line. */
+  readonly dumps?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 type RequestedSettings = Partial<Omit<RunSettings, 'id' | 'runId' | 'directory'>> & {
@@ -53,11 +55,12 @@ export function settingsIn(
     shard,
     engineVersion,
     at,
+    dumps,
   }: Omit<RequestedSettings, 'reports' | 'isShared'> = {},
   runId = createRunId(),
 ): RunSettings {
   const id = runId.slice(0, 8);
-  return { runId, id, directory, seed, size, keep, objectives, engines, shard, engineVersion, at };
+  return { runId, id, directory, seed, size, keep, objectives, engines, shard, engineVersion, at, dumps };
 }
 
 /** Creates a directory named after the current time (UTC); a second run in the same second gets `-2`. */
@@ -79,7 +82,8 @@ export async function createRunDirectory(reports: string, suffix = ''): Promise<
 export const drillOptions = (run: RunSettings, drill: string, alias = drill): RunOptions => ({
   ...run,
   dir: join(run.directory, drill),
-  reports: dirname(run.directory),
+  // Another dump with the same name may be of another database.
+  reports: run.dumps?.[drill] ? undefined : dirname(run.directory),
   rerunCommand: formatRerunCommand(alias, run),
   signal: new AbortController().signal,
 });
@@ -87,7 +91,7 @@ export const drillOptions = (run: RunSettings, drill: string, alias = drill): Ru
 /** Returns the command that runs `drill` again with the same seed, size, objectives, engine and engine version. */
 export function formatRerunCommand(
   drill: string,
-  { seed, size, objectives, engines = [], engineVersion, at }: RunSettings,
+  { seed, size, objectives, engines = [], engineVersion, at, dumps }: RunSettings,
 ): string {
   const options = [
     ...['--seed', seed, '--size', size],
@@ -96,5 +100,5 @@ export function formatRerunCommand(
     ...(engineVersion === undefined ? [] : ['--engine-version', engineVersion]),
     ...(at === undefined ? [] : ['--at', at]),
   ];
-  return `${runCommand()} ${commandLine([drill, ...options])}`;
+  return `${runCommand()} ${commandLine([...(dumps?.[drill] ?? [drill]), ...options])}`;
 }

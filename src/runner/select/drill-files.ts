@@ -32,6 +32,8 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
   if (names.length === 0 && PROJECT === PACKAGE && relative(PACKAGE, process.cwd()).startsWith('..'))
     throw noDrills(process.cwd());
   const files = listDrillFiles(PROJECT).sort((a, b) => a.name.localeCompare(b.name));
+  const path = names.find((name) => name.includes('/') && !DRILL_SUFFIX.test(name) && !existsSync(name));
+  if (path !== undefined) throw noSuchFile(path);
   if (files.length === 0 && !names.some((name) => fileAt(name))) throw noDrills();
   const found = names.length === 0 ? (await Promise.all(files.map(tryToLoad))).flat() : [];
   for (const name of names) {
@@ -51,6 +53,12 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
   }
   return [...groupBy(found, ({ name }) => name).values()].flatMap(requireOneFile);
 }
+
+export const listDrillNames = (): string[] => listDrillFiles(PROJECT).map(({ name }) => name);
+
+/** Whether an argument of `run` is the path of a dump. The name of a drill wins over a file or directory of that name. */
+export const isDumpPath = (name: string): boolean =>
+  !DRILL_SUFFIX.test(name) && existsSync(name) && !listDrillNames().includes(name);
 
 interface Startable extends Pick<Drill, 'name'> {
   readonly mistake?: Error | undefined;
@@ -78,7 +86,7 @@ export function requireStartable(drills: readonly Startable[]): void {
 }
 
 /** Returns a drill that only has a mistake if the file can't be loaded. */
-async function tryToLoad(file: DrillFile): Promise<Drill[]> {
+export async function tryToLoad(file: DrillFile): Promise<Drill[]> {
   try {
     return await loadDrills(file);
   } catch (mistake) {
@@ -106,11 +114,7 @@ async function readTagsOf({ file }: DrillFile): Promise<readonly Tag[] | undefin
 function fileAt(name: string): DrillFile | undefined {
   const file = resolve(name);
   if (!DRILL_SUFFIX.test(name)) return undefined;
-  if (!existsSync(file))
-    throw usage(
-      `${name}: no such file`,
-      'Correct the path, or pass the name of a drill instead. `swarm-drill list` lists the names.',
-    );
+  if (!existsSync(file)) throw noSuchFile(name);
   if (relative(PROJECT, file).startsWith('..'))
     throw usage(
       `the drill file "${name}" is outside the project directory ${PROJECT}`,
@@ -198,6 +202,12 @@ const withoutLoader = (trace: string): string =>
     .split('\n')
     .filter((line) => !/^ +at .*(node:internal|\/dist\/(cli|runner|loader)\/)/.test(line))
     .join('\n');
+
+const noSuchFile = (path: string): Error =>
+  usage(
+    `${path}: no such file`,
+    'Correct the path, or pass the name of a drill instead. `swarm-drill list` lists the names.',
+  );
 
 const noDrills = (project = PROJECT): Error =>
   usage(

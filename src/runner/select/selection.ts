@@ -6,12 +6,15 @@ import { type LastResults, readLastResults } from '../../records/history/drill-h
 import type { Occurrence } from '../../records/history/past-run.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
-import { findDrills, requireStartable } from './drill-files.ts';
+import type { DrillFile } from '../../drill/file-name.ts';
+import { findDrills, requireStartable, tryToLoad } from './drill-files.ts';
 import { type Shard, splitForShard } from './shard.ts';
 
 export interface Selectors {
   /** Of drills or files; none selects every drill. */
   readonly names: readonly string[];
+  /** Further files, which may be outside of the project. */
+  readonly files?: readonly DrillFile[];
   /** A drill needs one of them; none does not restrict. */
   readonly tags: readonly Tag[];
   /** Select nothing if no drill has or had the tags: a schedule may be older than its drills. */
@@ -33,8 +36,11 @@ export const tagsOf = ({ plan }: Drill): readonly Tag[] => plan.tags ?? DEFAULT_
 
 /** @throws DrillError `usage` if nothing is selected, with what there is to select */
 export async function select(selectors: Selectors): Promise<Selection> {
-  const { names, tags, lastFailed, shard, reports } = selectors;
-  const named = await findDrills(names);
+  const { names, files = [], tags, lastFailed, shard, reports } = selectors;
+  const named = [
+    ...(files.length > 0 && names.length === 0 ? [] : await findDrills(names)),
+    ...(await Promise.all(files.map(tryToLoad))).flat(),
+  ];
   // Otherwise it is only about order: a ledger that can't be read doesn't stop a run.
   const history = await readLastResults(reports).catch((error: unknown) => {
     if (lastFailed) throw error;

@@ -61,6 +61,11 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
       `the drill "${name}" tests your runbook, and swarm-drill runs a runbook only in a lab, never on a real machine`,
       `Follow ${read.runbook.file} yourself. The last report of the drill shows how long each line of the runbook took.`,
     );
+  if (read.stacks.some(({ isGenerated }) => isGenerated))
+    throw usage(
+      `the drill "${name}" tests a dump alone, so there is no application to restore`,
+      "Load the dump with the database's own client. Or add `stack` or `compose` to the drill.",
+    );
   if (!namesStacks(read.drill))
     throw usage(
       `the drill "${name}" has neither \`stack\` nor \`compose\`, so there is no application to restore`,

@@ -11,12 +11,9 @@ const OBJECTS = `
   UNION ALL SELECT 'trigger', trigger_schema, trigger_name, definer FROM information_schema.triggers
   UNION ALL SELECT 'event', event_schema, event_name, definer FROM information_schema.events`;
 
-/** Returns the problem `no-definer`, if there is one. */
-export async function findMissingDefiners(
-  server: MariadbServer,
-  databases: readonly string[],
-): Promise<DrillError | undefined> {
-  if (databases.length === 0) return undefined;
+/** Returns a pair for each object whose definer is missing: the account, and the object. */
+async function listMissing(server: MariadbServer, databases: readonly string[]): Promise<string[][]> {
+  if (databases.length === 0) return [];
   // Who may not read the accounts may not define anything for others either.
   const missing = await query(
     server,
@@ -24,7 +21,29 @@ export async function findMissingDefiners(
       AND NOT EXISTS (SELECT 1 FROM mysql.user u WHERE BINARY concat(u.user, '@', u.host) = BINARY o.definer) ORDER BY 1, 2`,
     IF_IT_EXISTS,
   );
-  const [first, ...others] = missing.map((line) => line.split('\t'));
+  return missing.map((line) => line.split('\t'));
+}
+
+/** Creates each missing definer as a locked account, and returns their names. */
+export async function createDefiners(server: MariadbServer, databases: readonly string[]): Promise<string[]> {
+  const definers = [...new Set((await listMissing(server, databases)).map(([definer = '']) => definer))];
+  for (const definer of definers) {
+    const [user = '', host = ''] = definer.split(/@(?=[^@]*$)/);
+    const account = `${quoteText(user)}@${quoteText(host)}`;
+    // In MariaDB, a definer without a host is a role.
+    const create = host === '' ? `ROLE ${quoteText(user)}` : `USER ${account} ACCOUNT LOCK`;
+    await query(server, `CREATE ${create}; GRANT ALL ON *.* TO ${host === '' ? quoteText(user) : account}`);
+  }
+  return definers;
+}
+
+/** Returns the problem `no-definer`, if there is one. */
+export async function findMissingDefiners(
+  server: MariadbServer,
+  databases: readonly string[],
+): Promise<DrillError | undefined> {
+  const missing = await listMissing(server, databases);
+  const [first, ...others] = missing;
   if (first === undefined) return undefined;
   const [definer = '', object = ''] = first;
   const more = others.length > 0 ? `; in all, ${missing.length} objects have a missing DEFINER` : '';

@@ -5,8 +5,8 @@ import type { Readable } from 'node:stream';
 const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
 const SHOWN_BYTES = 12;
-const OF_INTEREST = /^(?:COPY |INSERT INTO |GRANT |ALTER ROLE |SELECT pg_ca|CREATE EXTEN|\\|--)/;
-const FIRST_OF_INTEREST = new Set(Buffer.from('CIGAS\\-'));
+const OF_INTEREST = /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|CREATE (?:EXTEN|ROLE |POLIC|SCHEM|USER )|\\|--)/;
+const FIRST_OF_INTEREST = new Set(Buffer.from('CIGRAS\\-'));
 const COPY = /^COPY .* FROM stdin\b.*;\s*$/i;
 /** Forbids commands of psql, which this program needs. Older versions don't know it. */
 const RESTRICT = /^\\(?:un)?restrict\b/;
@@ -21,6 +21,8 @@ const callTimescale = (schema: string, when: 'pre' | 'post'): Buffer =>
 export interface ScriptOptions {
   /** Whether functions find others as in the dumped database. As it is, the dump empties the search path. Default false. */
   readonly hasSearchPath?: boolean;
+  /** Is awaited before psql gets a statement that may name a role. @param line its first, one character for each byte */
+  readonly beforeStatement?: (line: string) => Promise<void>;
 }
 const END_OF_ROWS = /^\\\.\r?\n?$/;
 
@@ -34,6 +36,7 @@ export class DumpScript {
   roles: 'none' | 'without passwords' | 'with passwords' = 'none';
   readonly #script: Readable;
   readonly #leftOut: readonly RegExp[];
+  readonly #beforeStatement: ScriptOptions['beforeStatement'];
   readonly #begun = new Set<string>();
   /** Whether pg_dump wrote it. What others write may have a dump of pg_dump in a value. */
   #isMarked = false;
@@ -46,7 +49,8 @@ export class DumpScript {
   /** The schema of TimescaleDB, while the database is being restored. */
   #timescale: string | undefined;
 
-  constructor(script: Readable, { hasSearchPath = false }: ScriptOptions = {}) {
+  constructor(script: Readable, { hasSearchPath = false, beforeStatement }: ScriptOptions = {}) {
+    this.#beforeStatement = beforeStatement;
     this.#script = script;
     this.#leftOut = hasSearchPath ? [RESTRICT, SEARCH_PATH] : [RESTRICT];
   }
@@ -81,6 +85,7 @@ export class DumpScript {
           at = end;
           continue;
         }
+        if (this.#beforeStatement && !this.#isInRows) await this.#beforeStatement(line);
         if (this.#isInRows && END_OF_ROWS.test(line)) {
           this.#isInRows = false;
           if (isSkipped) sent = end;

@@ -110,6 +110,8 @@ function adviseOnGreen(report: Report): string {
     if (gap !== undefined) return `No check has failed, but ${gap}${text}${advice ? `. ${advice}` : ''}`;
   }
   const first = adviseOnRemarks(report);
+  if (stored?.hasNoApplication)
+    return `${first} To test the newest dump every night, use \`swarm-drill init --from <directory>\` and \`swarm-drill ci init\`.`;
   return `${first}${stored ? ' To run this drill every night, use `swarm-drill ci init`.' : ''}`;
 }
 

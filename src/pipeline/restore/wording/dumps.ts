@@ -12,6 +12,12 @@ export const found = defineFindings({
     `the dump is from version ${params.dumpVersion}, so ${params.image} may be unable to load it: the lab used ${describeSubstitute(params)}`,
   'dump-loaded-into-substitute': (params: Substitute) =>
     `loading the dump was tested only with ${describeSubstitute(params)}`,
+  'dump-roles-created': ({ roles }: { roles: readonly string[] }) => ({
+    text: `the dump names roles that it does not create, so the drill created them without login: ${roles.join(', ')}`,
+    advice: 'Create these roles before a real restore, or back them up with the dump',
+  }),
+  'dump-needs-extension': ({ image, extensions }: { image: string; extensions: readonly string[] }) =>
+    `the dump needs the extension${extensions.length === 1 ? '' : 's'} ${extensions.join(', ')}, which the image ${image} lacks`,
   'database-logins-not-tested': ({ error }: { error: string }) => error,
   'dump-load-warning': ({ warning }: { warning: string }) => warning,
 });

@@ -2,8 +2,8 @@
 import type { Check } from '../../../model/check.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
-/** Who has restored the backup. `yaml` includes `backupDrill`; `job` is either of them with `backup`. */
-export type Runner = 'yaml' | 'job' | 'typescript' | 'restore';
+/** Who has restored the backup. `yaml` includes `backupDrill`; `job` is either of them with `backup`, and `dump` with dumps alone. */
+export type Runner = 'yaml' | 'dump' | 'job' | 'typescript' | 'restore';
 
 /**
  * - `arrival`: judges what the restore itself has measured, so it needs no running service.
@@ -34,4 +34,4 @@ export interface CheckRow {
 
 /** Returns why the runner skips the row; undefined if it runs it. */
 export const exemptionOf = ({ except, writes, readOnly }: CheckRow, runner: Runner): string | undefined =>
-  except?.[runner] ?? (runner === 'restore' && !readOnly ? writes : undefined);
+  except?.[runner] ?? (runner === 'dump' ? except?.yaml : undefined) ?? (runner === 'restore' && !readOnly ? writes : undefined);

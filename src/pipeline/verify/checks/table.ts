@@ -25,6 +25,7 @@ import { runbookWorks } from '../../restore/runbook/check.ts';
 const HAS_VERIFY = 'a TypeScript drill has no expectations; its checks are in the `verify` function';
 const HAS_BASELINE = 'the drill compares every row and file with its baseline';
 const IN_GAPS = '`all-data-restored` includes this check';
+const NO_APPLICATION = 'the drill has no application, and its verdict says so';
 const EMPTIES = 'the check restarts the services on empty volumes';
 
 export const CHECKS: readonly CheckRow[] = [
@@ -164,6 +165,7 @@ export const CHECKS: readonly CheckRow[] = [
     except: {
       job: HAS_BASELINE,
       typescript: HAS_VERIFY,
+      dump: NO_APPLICATION,
       restore: 'the check is about the drill file, not about the data',
     },
   },
@@ -255,6 +257,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: ({ found }) => (found.findCopies ? [filesSurvive(found.findCopies)] : []),
     rule: ['pipeline/verify/checks/files-survive.ts', 'pipeline/locate/copies/'],
     except: {
+      dump: NO_APPLICATION,
       job: 'the drill uses test secrets, which need no backup',
       typescript:
         'the check is about the files that `restore` needs, and `restore` does not accept TypeScript drills',
@@ -296,6 +299,7 @@ export const CHECKS: readonly CheckRow[] = [
     ],
     writes: EMPTIES,
     readOnly: servicesAreUp,
+    except: { dump: NO_APPLICATION },
   },
   {
     kind: 'application-answers',
@@ -303,7 +307,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: servicesWork,
     rule: ['pipeline/verify/application/findings.ts', 'pipeline/verify/application/services/'],
     writes: 'the check follows links on the pages of the application, and such a request may change data',
-    except: { job: HAS_BASELINE },
+    except: { job: HAS_BASELINE, dump: NO_APPLICATION },
   },
   {
     kind: 'needs-data',
@@ -330,6 +334,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: (restored) => [everyPlaceHasEntry(restored)],
     rule: ['pipeline/verify/checks/every-place.ts', 'pipeline/locate/origins/find-origins.ts'],
     except: {
+      dump: NO_APPLICATION,
       job: HAS_BASELINE,
       typescript:
         'the drill does not have to restore data that survived its disaster; `checks(baseline)` compares every mount',

@@ -98,6 +98,7 @@ export function listUnchecked(report: Report): Notice[] {
   const own = checks.filter((check) => !isOfLab(check));
   return [
     ...(notTested === undefined ? [] : [{ text: notTested }]),
+    ...(stored?.hasNoApplication ? [NO_APPLICATION] : []),
     ...describeBasisGap(report),
     ...(stored?.parts ?? []).map((part) => ({
       text: `Only a part of ${part.of} was restored: ${describeShare(part)}`,
@@ -116,6 +117,11 @@ export function listUnchecked(report: Report): Notice[] {
     ...own.filter(isNotApplicable).flatMap(noticesOf),
   ];
 }
+
+const NO_APPLICATION: Notice = {
+  text: 'Whether an application works with this data',
+  next: 'To test that too, run `swarm-drill init <compose file> --from <backup>`',
+};
 
 function describeBasisGap({ basis, production, stored, job, artifacts, startedAt }: Report): Notice[] {
   const isOfFixtures =

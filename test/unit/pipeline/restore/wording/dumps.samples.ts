@@ -6,6 +6,8 @@ const SUBSTITUTE = { image: 'postgres:15-alpine', software: 'PostgreSQL 17' };
 export const samples: Samples<typeof found> = {
   'dump-newer-than-image': [{ ...SUBSTITUTE, dumpVersion: '17.6' }],
   'dump-loaded-into-substitute': [SUBSTITUTE],
+  'dump-roles-created': [{ roles: ['anon', 'authenticated'] }],
+  'dump-needs-extension': [{ image: 'postgres:17', extensions: ['pg_graphql', 'supabase_vault'] }],
   'database-logins-not-tested': [
     { error: 'the drill cannot sign in: permission denied. This error says nothing about the backup.' },
   ],

@@ -8,7 +8,7 @@ import { groupBy } from '../../../../../src/support/backports/backports.ts';
 import { ROOT } from '../../../../support/program.ts';
 
 const row: CheckRow = { kind: 'new', stage: 'data', make: () => [], rule: [] };
-const RUNNERS = ['yaml', 'job', 'typescript', 'restore'] as const;
+const RUNNERS = ['yaml', 'dump', 'job', 'typescript', 'restore'] as const;
 
 test('a new row runs everywhere', () => {
   expect(RUNNERS.filter((runner) => exemptionOf(row, runner))).toEqual([]);
@@ -32,6 +32,7 @@ test('the manual lists every exemption; `npm run docs` writes them', async () =>
   const [before] = (await readFile(page, 'utf8')).split(marker);
   const names = {
     yaml: 'a drill file',
+    dump: 'a drill of a dump alone',
     job: 'a backup job drill',
     typescript: 'a TypeScript drill',
     restore: '`restore`',

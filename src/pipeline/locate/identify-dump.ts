@@ -1,0 +1,94 @@
+// Reads which database wrote a dump, for a drill that has no compose file to say so.
+import { posix } from 'node:path';
+import type { Readable } from 'node:stream';
+import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
+import type { DumpStart } from '../../databases/alone.ts';
+import { type DumpKind, openPlain } from '../../databases/common/dump-format.ts';
+import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
+import { openDecrypted } from '../../sources/archives/decrypt.ts';
+import type { StoredItem } from '../../sources/store.ts';
+import { DrillError, usage } from '../../support/errors.ts';
+import { commonFolders } from './search/top-folder.ts';
+
+export interface Identified extends DumpStart {
+  readonly path: string;
+  /** Undefined for a text that does not say it. */
+  readonly database: StandaloneDatabase | undefined;
+}
+
+/** In bytes. Extensions come before all tables, but after the roles and schemas. */
+const READ = 2 ** 20;
+
+type Find = (path: string) => Promise<StoredItem>;
+
+/**
+ * @param find looks up a file inside of a directory or tar
+ * @throws DrillError as `openPackedDump`; `usage` for a directory or tar that is not one dump
+ */
+export async function identifyDump(item: StoredItem, find: Find): Promise<Identified> {
+  const { path } = item;
+  if (item.kind === 'directory') return identifyDirectory(path, [...item.entries], find, 0);
+  const start = await readStart(item);
+  if (start.kind !== 'tar') return { ...start, path, database: writerOf(start) };
+  const files = [...((await item.asFolder?.())?.entries ?? [])].filter(({ type }) => type === 'file');
+  const top = files.reduce<readonly string[] | undefined>(
+    (folders, file) => commonFolders(folders, file.path),
+    undefined,
+  );
+  return identifyDirectory(path, files, find, top?.length ?? 0);
+}
+
+const writerOf = (start: DumpStart): StandaloneDatabase | undefined =>
+  STANDALONE.find(({ alone }) => alone.wrote(start));
+
+async function readStart(item: StoredItem): Promise<DumpStart> {
+  try {
+    const { kind, stream } = await openPackedDump(await openDecrypted(item), item.path);
+    return await take(kind, stream);
+  } catch (error) {
+    if (!(error instanceof DrillError) || error.code !== 'unknown-dump') throw error;
+    const start = await take(undefined, (await openPlain(await openDecrypted(item), item.path)).stream);
+    if (writerOf(start)) return start;
+    throw error;
+  }
+}
+
+async function take(kind: DumpKind | undefined, stream: Readable): Promise<DumpStart> {
+  let text = '';
+  stream.on('error', () => undefined);
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
+    text += chunk.toString('latin1');
+    if (text.length >= READ) return { kind, text, isWhole: false };
+  }
+  return { kind, text, isWhole: true };
+}
+
+/** @param depth of the directory inside a tar that has all files */
+async function identifyDirectory(
+  path: string,
+  entries: readonly { readonly path: string }[],
+  find: Find,
+  depth: number,
+): Promise<Identified> {
+  for (const database of STANDALONE)
+    for (const pattern of database.alone.inDirectory ?? []) {
+      const entry = entries.find((one) => pattern.test(one.path.split('/').slice(depth).join('/')));
+      if (!entry) continue;
+      const file = await find(posix.join(path, entry.path));
+      const { stream } = await openPlain(await openDecrypted(file), file.path);
+      return { ...(await take(undefined, stream)), path, database };
+    }
+  const names = entries.slice(0, 3).map((one) => one.path);
+  throw usage(
+    `${path} is not a single dump: it contains ${names.join(', ') || 'no files'}${entries.length > names.length ? ' and more' : ''}`,
+    'Name one dump in it. To write a drill for each dump of a directory, run `swarm-drill init --from <directory>`.',
+  );
+}
+
+export const statesNoVersion = ({ path }: Identified, database?: StandaloneDatabase): DrillError =>
+  usage(
+    database
+      ? `${path} does not state which version of ${database.name} wrote it`
+      : `${path} is a text file that names no database server and no version, as a dump does in its first lines`,
+    `If it is a dump, name the image of its server, such as ${database?.alone.usualImage ?? 'postgres:17'}: pass it with --image, or set \`image\` in the restore target.`,
+  );

@@ -1,0 +1,94 @@
+// `run backups/shop.dump`: writes the drill file that the user has not written, among the reports.
+import { mkdir, realpath } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
+import { kindOfImage } from '../../databases/recognise.ts';
+import type { DrillFile } from '../../drill/file-name.ts';
+import { findItem, storesOf } from '../../pipeline/locate/find-stored.ts';
+import { identifyDump, statesNoVersion } from '../../pipeline/locate/identify-dump.ts';
+import { isNamedAsDump } from '../../pipeline/locate/search/stored-dumps.ts';
+import type { StoreSource } from '../../sources/kinds.ts';
+import { DrillError, usage } from '../../support/errors.ts';
+import { withoutEncryption } from '../../support/file-extensions.ts';
+import { writeAtomically } from '../../support/write-file.ts';
+import { yamlLine } from '../../support/yaml.ts';
+
+export interface DumpOptions {
+  /** The directory of all runs. */
+  readonly reports: string;
+  /** Default: the one that the dump needs. */
+  readonly image?: string | undefined;
+  /** File with the key or the passphrase of an encrypted dump. */
+  readonly key?: string | undefined;
+  readonly passphraseFile?: string | undefined;
+}
+
+export interface GivenDump extends DrillFile {
+  /** The arguments of `run` that drill it again. */
+  readonly words: readonly string[];
+}
+
+/** @param taken the names of the project's drills, whose history must stay theirs @throws DrillError `usage` for a file that is no dump */
+export async function writeDumpDrills(
+  paths: readonly string[],
+  taken: readonly string[],
+  options: DumpOptions,
+): Promise<GivenDump[]> {
+  const { reports, image, key, passphraseFile } = options;
+  const base = resolve(reports, 'dumps');
+  const dumps: GivenDump[] = [];
+  for (const path of new Set(paths)) {
+    const real = await realpath(path);
+    const from = {
+      directory: dirname(real),
+      ...(key !== undefined && { key: resolve(key) }),
+      ...(passphraseFile !== undefined && { 'passphrase-file': resolve(passphraseFile) }),
+    };
+    const pattern = `/${basename(real)}`;
+    const { alone } = await findDatabase(from, pattern, image);
+    const entry = { ...alone.entry(pattern), ...(image !== undefined && { image }) };
+    const name = freeName(path, [...taken, ...dumps.map((one) => one.name)]);
+    const file = join(base, `${name}.drill.yml`);
+    await mkdir(base, { recursive: true });
+    await writeAtomically(file, `${yamlLine({ from })}\nrestore:\n  ${yamlLine({ db: entry })}\n`);
+    const flags = Object.entries({ '--image': image, '--key': key, '--passphrase-file': passphraseFile });
+    dumps.push({ name, file, words: [path, ...flags.flatMap(([flag, value]) => (value ? [flag, value] : []))] });
+  }
+  return dumps;
+}
+
+async function findDatabase(
+  from: StoreSource,
+  pattern: string,
+  image: string | undefined,
+): Promise<StandaloneDatabase> {
+  const options = { base: process.cwd(), open: storesOf(process.cwd()), rpo: undefined };
+  const find = (path: string) => findItem(from, path, options);
+  try {
+    const dump = await identifyDump(await find(pattern), find);
+    const database = dump.database ?? STANDALONE.find(({ kind }) => image && kind === kindOfImage(image));
+    if (database) return database;
+    throw statesNoVersion(dump);
+  } catch (error) {
+    if (!(error instanceof DrillError) || error.blame !== 'finding') throw error;
+    const isOtherFile =
+      ['unknown-dump', 'dump-is-message'].includes(error.code) && !isNamedAsDump(withoutEncryption(pattern));
+    if (isOtherFile)
+      throw usage(
+        error.code === 'unknown-dump' ? error.message : `${pattern} is a short text, not a dump`,
+        'Pass a dump of Postgres, MariaDB, MySQL, SQLite, Valkey, Redis or MongoDB, or the name of a drill.',
+      );
+    // The drill finds the same fault before it needs a server, and reports it.
+    return STANDALONE[0] as StandaloneDatabase;
+  }
+}
+
+/** Returns `shop-dump` for `backups/shop-2027-01-04.sql.gz`. */
+function freeName(path: string, taken: readonly string[]): string {
+  const [stem = ''] = /[a-z][a-z\d]*(?:[-_][a-z][a-z\d]*)*/.exec(basename(path).toLowerCase()) ?? [];
+  const usual = stem.endsWith('dump') ? stem : [stem, 'dump'].filter(Boolean).join('-');
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? usual : `${usual}-${number}`;
+    if (!taken.includes(name)) return name;
+  }
+}
