@@ -62,7 +62,10 @@ export const DATA_STORES: readonly DataStore[] = DATABASES.filter(
 );
 export const SQL_SERVERS: readonly SqlServer[] = [...new Set(DATABASES.flatMap(({ sql }) => sql ?? []))];
 
-export type StandaloneDatabase = (Database | EmbeddedDatabase) & { readonly kind: string; readonly alone: Alone };
+export type StandaloneDatabase = (Database | EmbeddedDatabase) & {
+  readonly kind: string;
+  readonly alone: Alone;
+};
 /** Those whose dump a drill can test without a compose file. */
 export const STANDALONE: readonly StandaloneDatabase[] = KNOWN.filter(
   (one): one is StandaloneDatabase => one.alone !== undefined,

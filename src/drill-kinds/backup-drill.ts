@@ -16,6 +16,9 @@ import { checkNeeds } from './stored-backup/needs.ts';
 import { readDrill, type ReadDrill } from './stored-backup/read-drill.ts';
 import { prepareSwarm, restoreBackup } from './stored-backup/restore-backup.ts';
 import { type FoundBackup, restorerOf } from './stored-backup/restorer.ts';
+import { recordMigration, restoreForUpgrade } from './stored-backup/upgrade.ts';
+import { listReplaced } from '../project/compose/other-images.ts';
+import { monotonic } from '../support/clock.ts';
 import { scopeOf } from './stored-backup/scope.ts';
 import { coverageOfStack } from '../pipeline/verify/checks/coverage.ts';
 import { recordNewestRecords } from '../pipeline/verify/checks/newest-records.ts';
@@ -124,10 +127,14 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
   const { drill, base } = read;
   const restorer = restorerOf(read);
   const runner = isDumpAlone(written) ? 'dump' : 'yaml';
+  const upgrade = listReplaced(read.stacks);
+  const isUpgrade = upgrade.length > 0;
+  let upAt: number | undefined;
   const plan: BackupPlan<FoundBackup, RestoredStacks> = {
     kind: 'stored-backup',
     ...describeConditions(read),
-    ...describePlan(read),
+    ...describePlan(read, isUpgrade),
+    ...(isUpgrade && { upgrade }),
     scope: scopeOf(written),
 
     // Before any node starts.
@@ -158,7 +165,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 
     // On an empty swarm.
     prepare: (empty) => prepareSwarm(read, restorer, empty),
-    restore: (empty) => restoreBackup(read, restorer, empty),
+    restore: (empty) => (isUpgrade ? restoreForUpgrade : restoreBackup)(read, restorer, empty),
     differences: ({ restored }) => restored.data.differences,
     expecting: ({ restored }) => ({
       ...restored,
@@ -169,6 +176,9 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     }),
     async answers({ restored, reports }) {
       const { session, questions, answers, startedAt, runbook, found } = restored;
+      // A query must not see the data before the application has migrated it.
+      if (isUpgrade && (runner === 'dump' || (await areServicesUp(restored, { drillFile: file, reports }))))
+        upAt = monotonic();
       // The servers have answered when their rows were counted.
       if (questions.length === 0 && runner === 'dump') return { answered: true };
       // A manifest may prove the data without an expectation. The recovery then ends when the services run.
@@ -185,12 +195,16 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       const { asked, found } = restored;
       if (found.manifests) await reportProduction(asked, found.manifests);
       await recordNewestRecords(restored);
+      if (isUpgrade) await recordMigration(restored, upAt);
     },
     controls: ({ restored, reports, spare }) =>
       selectChecks(restored, { runner, stages: ['controls'], drillFile: file, reports, spare }),
     coverage: ({ restored, results }) => coverageOfStack(restored, results),
   };
-  const declared = declare(drill.title ?? titleOf(read), file, plan);
+  const title = isUpgrade
+    ? `rehearsal of an upgrade to ${upgrade.map(({ to }) => to).join(' and ')}`
+    : (drill.title ?? titleOf(read));
+  const declared = declare(title, file, plan);
   readOfDrills.set(declared, read);
   return declared;
 }
@@ -211,7 +225,14 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
     ...(isAlone && { hasNoApplication: true }),
     scope: scopeOf(written),
     ofMachine: () => findMachineNeeds(written, dirname(file)),
-    check: async () => [{ subject: isAlone ? 'restore' : 'compose files', state: 'missing', detail: lost.message, fix: lost.hint }],
+    check: async () => [
+      {
+        subject: isAlone ? 'restore' : 'compose files',
+        state: 'missing',
+        detail: lost.message,
+        fix: lost.hint,
+      },
+    ],
     listBackups: async () => [],
     find: () => Promise.reject(lost),
     // The drill ends with `find`.
@@ -224,7 +245,8 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
     controls: fail,
     coverage: fail,
   };
-  const title = written.title ?? (isAlone ? 'restore of a dump' : 'does the last backup have the compose files?');
+  const title =
+    written.title ?? (isAlone ? 'restore of a dump' : 'does the last backup have the compose files?');
   const declared = declare(title, file, plan);
   readOfDrills.set(declared, lost);
   return declared;
@@ -240,18 +262,20 @@ export function readOf(drill: Drill): ReadDrill | undefined {
 }
 
 /** Returns what is known of the drill without looking into a store. */
-const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
+const describePlan = ({ runbook, stacks, targets }: ReadDrill, isUpgrade: boolean) => ({
   failure: STORED_BACKUP,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
   ...(hasNoApplication({ stacks })
     ? { hasNoApplication: true as const, hasFilesInBackup: true as const }
-    : !runbook && stacks.length > 0 && { isRestorable: true as const }),
+    : !runbook && !isUpgrade && stacks.length > 0 && { isRestorable: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
 });
 
 function titleOf({ stacks, runbook }: ReadDrill): string {
   if (hasNoApplication({ stacks })) {
-    const images = stacks.flatMap(({ services }) => services.flatMap((one) => (one.database ? one.image : [])));
+    const images = stacks.flatMap(({ services }) =>
+      services.flatMap((one) => (one.database ? one.image : [])),
+    );
     return `restore of a dump${images.length === 0 ? '' : ` into ${[...new Set(images)].join(', ')}`}`;
   }
   const names = stacks.map(({ name }) => name).join(', ');

@@ -1,5 +1,6 @@
 // What every drill says about itself, whatever its kind: its nodes, its objectives, and what it needs.
 import type { Method } from '../model/method.ts';
+import type { ReplacedImage } from '../model/upgrade.ts';
 import type { Tag } from './tags.ts';
 import type { Aspect } from '../model/aspect.ts';
 import type { ImageRecipe, NamedImage, EngineVersion } from '../lab/lab.ts';
@@ -83,6 +84,8 @@ export interface Conditions {
   readonly inParts?: readonly string[];
   /** Set if it restores a project of `docker compose`: its report then speaks of no swarm. */
   readonly isProject?: true;
+  /** @internal Set in an upgrade rehearsal. */
+  readonly upgrade?: readonly ReplacedImage[];
   /** @internal Set if it restores dumps alone. */
   readonly hasNoApplication?: true;
   /** @internal Set if it reads the backup when it is loaded: for its compose files, or for the version of a dump. */

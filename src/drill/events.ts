@@ -6,6 +6,7 @@ import type { DisasterFact } from '../model/failure.ts';
 import { Reason } from '../model/finding.ts';
 import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
 import type { JobOutputFact } from '../model/job-output.ts';
+import type { MigrationFact, ReplacedImage } from '../model/upgrade.ts';
 import type { PartFact } from '../model/part.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { RunbookFact } from '../model/runbook.ts';
@@ -174,6 +175,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly earlier?: string;
       /** The entries of which it restores only a part. */
       readonly inParts?: readonly string[];
+      /** Set in an upgrade rehearsal. */
+      readonly upgrade?: readonly ReplacedImage[];
       /** Set if it restores dumps alone. */
       readonly hasNoApplication?: true;
       /** Set if it restores a project of `docker compose`. */
@@ -233,6 +236,7 @@ export type JournalEvent = { readonly t: number } & (
   /** When the data of a restore target was saved, UTC. Recorded before the restore, which may stop before it reads this data. */
   | { readonly event: 'saved'; readonly of: string; readonly savedAt: string }
   | ({ readonly event: 'part' } & PartFact)
+  | ({ readonly event: 'migration' } & MigrationFact)
   /** Time of the newest file that an entry of `restore` has brought, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }
   /** Time of the newest row that a dump has restored, UTC, and the column that says so. */

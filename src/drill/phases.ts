@@ -110,6 +110,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     ...(plan.isRestorable && { restoreCommand: restoreCommandOf(drill.name, options.at) }),
     ...(plan.inParts && { inParts: plan.inParts }),
     ...(plan.hasNoApplication && { hasNoApplication: true as const }),
+    ...(plan.upgrade && { upgrade: plan.upgrade }),
     ...(plan.isProject && { isProject: true }),
     ...(options.at !== undefined && { earlier: options.at }),
     ...(untestedEngines.length > 0 && { untestedEngines }),

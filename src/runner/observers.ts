@@ -1,4 +1,5 @@
 // Puts together what happens around the drills of a run.
+import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
 import { FACTS_FILE } from '../records/evidence/load-facts.ts';
@@ -10,7 +11,7 @@ import { informPeople } from '../records/nights/messages.ts';
 import { loadRecipients } from '../records/nights/notify/load.ts';
 import { hasPage, type RunObserver } from '../records/nights/observer.ts';
 import { takeTurn } from '../records/nights/turn.ts';
-import { toJson } from '../pipeline/report/write.ts';
+import { toJson, writeRunReport } from '../pipeline/report/write.ts';
 import type { Seconds } from '../support/clock.ts';
 import { createPalette } from '../terminal/palette.ts';
 import { formatSummary } from '../terminal/summary.ts';
@@ -62,6 +63,27 @@ export async function prepareObservers(drills: readonly Drill[], options: Observ
       ...(baseline ? [failIfSlower(baseline, print)] : []),
       ...(onBranch ? [onBranch] : []),
       informPeople(run.directory, drills.length, { recipients, system: tools.facts?.facts.system, print }),
+    ],
+    [Symbol.asyncDispose]: () => turn.disposeAsync(),
+  };
+}
+
+/** As `prepareObservers`, for an upgrade rehearsal: it has its pages, and no evidence, history or messages. */
+export async function prepareRehearsal(
+  _drills: readonly Drill[],
+  { wait, json = false }: ObserverOptions,
+  print: Print,
+): ReturnType<typeof prepareObservers> {
+  await using held = new AsyncDisposableStack();
+  held.use(await takeTurn(wait, print));
+  const turn = held.move();
+  return {
+    observe: ({ directory }) => [
+      {
+        ended: async () => void (await writeRunReport(directory, null)),
+        failed: () => rm(directory, { recursive: true, force: true }),
+      },
+      printSummary(directory, json, print),
     ],
     [Symbol.asyncDispose]: () => turn.disposeAsync(),
   };

@@ -22,7 +22,7 @@ import { createProgressView, followRun } from '../terminal/progress.ts';
 import { finishRun } from './finish.ts';
 import { Interruption, onInterrupt } from '../terminal/interrupt.ts';
 import { removeKeptLater } from './kept-timers.ts';
-import { type ObserverOptions, prepareObservers } from './observers.ts';
+import { type ObserverOptions, prepareObservers, prepareRehearsal } from './observers.ts';
 import { removeLeftovers } from './leftovers.ts';
 import { findReady, requireOneWithImages, withoutMistyped } from './ready.ts';
 import { resolveSettings, type RunSettings } from './jobs/settings.ts';
@@ -39,6 +39,7 @@ export interface RunRequest
   readonly rpo?: Seconds;
   readonly jobs?: number;
   readonly dumps?: RunSettings['dumps'];
+  readonly images?: RunSettings['images'];
   readonly drillLimit?: Seconds;
   readonly check: boolean;
 }
@@ -56,8 +57,9 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   using _listening = onInterrupt(interruption);
   const print = (text: string): void => view.print(text);
   using checking = request.check ? startTypeCheck(drills, print) : undefined;
+  const prepare = request.images ? prepareRehearsal : prepareObservers;
   await using prepared = await interruption.orStopped(
-    Promise.race([prepareObservers(drills, request, print), noneStarts(drills, checking)]),
+    Promise.race([prepare(drills, request, print), noneStarts(drills, checking)]),
   );
   const run = await resolveSettings({
     ...request,
@@ -71,7 +73,7 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
   // While the lab opens, one processor is free.
-  const ofProject = drills.filter(({ name }) => !run.dumps?.[name]);
+  const ofProject = drills.filter(({ name }) => !run.dumps?.[name] && !run.images);
   const accounting = once(() => inBackground(() => accountFor(ofProject, run.directory)));
   const inLabs = { ...request, checking, onReady: () => void accounting() };
   try {

@@ -1,4 +1,4 @@
-// The backup that `--at` asks for. Drills need it when they are loaded: their compose files may be in it.
+// What `--at` and `--image` ask for. Drills need that when they are loaded: their compose files may be in the backup, and their plans name their images.
 
 let asked: string | undefined;
 
@@ -8,3 +8,14 @@ export function askForBackup(at: string | undefined): void {
 }
 
 export const askedBackup = (): string | undefined => asked;
+
+/** By the name of a service, as the user typed it. */
+export type OtherImages = Readonly<Record<string, string>>;
+
+let images: OtherImages = {};
+
+export function askForImages(others: OtherImages = {}): void {
+  images = others;
+}
+
+export const askedImages = (): OtherImages => images;

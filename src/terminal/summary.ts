@@ -10,6 +10,7 @@ import { describeComparedData, listData } from '../pipeline/report/view/drill/da
 import { listJobErrors } from '../pipeline/report/view/drill/job-output-view.ts';
 import { briefReason, listDoubts, testsOwnBackup } from '../pipeline/report/view/drill/problems.ts';
 import { listFacts } from '../pipeline/report/view/drill/summary-view.ts';
+import { adviseOnUpgrade, buildUpgrade } from '../pipeline/report/view/drill/upgrade-view.ts';
 import { formatLongDate, NOT_MEASURED } from '../pipeline/report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
@@ -81,7 +82,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
       `  ${lead}:`,
       ...errors.map((line) => `    | ${line}`),
     ]),
-    ...(isAdvised ? [] : [`  what to do: ${advice}`]),
+    ...(isAdvised && adviseOnUpgrade(report) === undefined ? [] : [`  what to do: ${advice}`]),
     ...(file ? [`  drill file: ${file}`] : []),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...formatRealRestore(report, colours).map((line) => audience.show(line, name)),
@@ -131,6 +132,7 @@ function formatResult(report: Report, colours: Palette): string[] {
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${formatReason(report)}`,
     ...formatFailure(report),
     ...formatFacts(report),
+    ...formatUpgrade(report),
     // Problems come last, next to the prompt.
     ...(report.verdict === 'recovered'
       ? [...checked, ...formatChanges(report), ...formatBasis(report, colours)]
@@ -210,6 +212,23 @@ function formatFacts(report: Report): string[] {
 }
 
 const MOST_ROWS = 12;
+
+function formatUpgrade(report: Report): string[] {
+  const upgrade = buildUpgrade(report);
+  if (!upgrade) return [];
+  return [
+    ...upgrade.images.map((image) => `  image of ${image}`),
+    `  migration: ${upgrade.time}`,
+    ...upgrade.databases.flatMap(({ summary, changed }) => {
+      const rows = changed ? changed.rows : [];
+      return [
+        `    ${summary}`,
+        ...rows.slice(0, MOST_ROWS).map(({ name, before, after }) => `      ${name}: ${before} → ${after}`),
+        ...(rows.length > MOST_ROWS ? [`      and ${rows.length - MOST_ROWS} more`] : []),
+      ];
+    }),
+  ];
+}
 
 /** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {

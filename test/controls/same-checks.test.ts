@@ -145,7 +145,7 @@ docker compose down --volumes --timeout 0; rm -r /var/lib/docker/swarm-drill`);
 
 describe('one table of checks', needs('root'), () => {
   let shop: Shop;
-  let outcomeOf: (backup: string, runner: Exclude<Runner, 'job'>) => Outcome;
+  let outcomeOf: (backup: string, runner: Exclude<Runner, 'job' | 'dump'>) => Outcome;
 
   beforeAll(async () => {
     shop = await Shop.open();

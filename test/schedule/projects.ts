@@ -110,6 +110,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   controls: { when: 'night', files: ['controls/**/*'], workers: 2, lab: 'open-lab' },
   // One drill with the real server of each data store, from `init` on. Building their images takes too long for each change.
   stores: { when: 'night', files: ['stores/*'], workers: 1 },
+  // A dump alone, of each server and in each format; upgrade rehearsals.
+  dumps: { when: 'night', files: ['dumps/*'], workers: 1 },
   // Random sequences of real restores, kills, rollbacks and writes of the owner.
   'restore-sequences': { when: 'night', files: ['restore/sequences/*'], workers: 1 },
   // Drills of a backup job: the example from the package, its TypeScript twin, a decoy repository.

@@ -62,12 +62,14 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
   }
   const written = projects.filter(({ file }) => file !== undefined).length;
   const found = projects.reduce((sum, { members }) => sum + (members?.length ?? 1), 0);
-  console.log(`found ${count(found, 'project')}, and wrote ${count(written, 'drill')}`);
+  console.log(
+    `found ${count(found, initialised[0]?.isDump ? 'dump' : 'project')}, and wrote ${count(written, 'drill')}`,
+  );
   console.log(audienceOf(process.stdout).show(describeAll(projects).join('\n')));
   const named = projects.flatMap(({ state, name }) => (state === 'unreadable' ? name : []));
   await printAccounting(base, { also: findSource(from, options.env, base) }, named);
   // One manifest covers all projects of the machine.
-  const first = projects.find(({ file }) => file !== undefined)?.file;
+  const first = projects.find(({ file, isDump }) => file !== undefined && !isDump)?.file;
   const advice = manifests ? manifests.advice : first && (await adviseOnDraft(first));
   if (advice) printManifestAdvice(advice);
   if (projects.every(({ state }) => state === 'unreadable')) process.exitCode = EXIT.inconclusive;

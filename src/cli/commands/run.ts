@@ -1,5 +1,5 @@
 // swarm-drill run: runs drills, several side by side, and writes their reports.
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import type { Tag } from '../../drill/tags.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
@@ -27,9 +27,9 @@ import {
   redactOption,
   verboseOption,
 } from './options.ts';
-import { readSubjects } from './run-subjects.ts';
+import { readSubjects, requireRehearsable } from './run-subjects.ts';
 import { warnOfNoDrills } from './run-nothing.ts';
-import { askForBackup } from '../../sources/asked.ts';
+import { askForBackup, askForImages } from '../../sources/asked.ts';
 
 interface Options extends Omit<RunRequest, 'reports'> {
   readonly reports?: string;
@@ -48,6 +48,7 @@ const examples = `
 Examples:
   swarm-drill run                                  every drill
   swarm-drill run backups/shop.dump                a database dump alone, without a drill file
+  swarm-drill run shop --image db=postgres:18      would the backup survive this upgrade?
   swarm-drill run shop --rto 120                   one drill, with another objective
   swarm-drill run shop --keep                      keeps the swarm for inspection
   swarm-drill run shop --seed 5eed --size medium
@@ -61,8 +62,15 @@ Exit codes: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage error, 75 ano
 
 export const runSubcommand = new Command('run')
   .description('run drills (default: all) and write their reports')
-  .argument('[drill...]', 'names of drills, see `swarm-drill list`, or paths of their files or of database dumps')
-  .option('--image <image>', 'for a dump: the image of its server (default: the one that the dump needs)', repeated(String))
+  .argument(
+    '[drill...]',
+    'names of drills, see `swarm-drill list`, or paths of their files or of database dumps',
+  )
+  .option(
+    '--image <[service=]image>',
+    'rehearse an upgrade: restore with this image for the service (repeatable); for a dump, the image of its server',
+    repeated(String),
+  )
   .option('--key <file>', 'for an encrypted dump: the age identity or GPG key')
   .option('--passphrase-file <file>', 'for an encrypted dump: the file with its passphrase')
   .option('--tag <tag>', 'only drills with this tag: smoke, nightly or weekly (repeatable)', collectTag)
@@ -156,10 +164,20 @@ export const runSubcommand = new Command('run')
     }
     askForBackup(request.at);
     const { names, files, ...ofSubjects } = await readSubjects(words, { ...options, reports });
+    askForImages(ofSubjects.images);
     const selection = await select({ names, files, tags, passWithNoDrills, lastFailed, shard, reports });
     if (selection.drills.length === 0) return warnOfNoDrills(tags);
+    if (ofSubjects.images)
+      requireRehearsable(selection.drills, {
+        '--last-good': lastGood,
+        '--ledger-branch': request.ledgerBranch,
+        '--notify': request.notify,
+        '--metrics': request.metrics,
+        '--fail-on-regression': request.failOnRegression,
+      });
+    const directory = ofSubjects.images ? join(reports, 'rehearsals') : reports;
     const run = lastGood
       ? (await import('../../runner/last-good.ts')).findLastGood
       : (await import('../../runner/run.ts')).runDrills;
-    process.exitCode = await run(selection, { reports, ...request, ...ofSubjects });
+    process.exitCode = await run(selection, { reports: directory, ...request, ...ofSubjects });
   });

@@ -52,7 +52,8 @@ function imageWith(extensions: readonly string[], major: string): string {
 }
 
 /** Since version 15, and before it. */
-const MISSING = /extension "([^"]+)" is not available|could not open extension control file ".*\/(.+)\.control"/;
+const MISSING =
+  /extension "([^"]+)" is not available|could not open extension control file ".*\/(.+)\.control"/;
 const OF_SUPABASE = /^(?:supabase_vault|pg_graphql|pgsodium|pg_net|pgjwt|wrappers)$/;
 const ONLY_HOSTED = /^(?:neon|aws_|rds_|apg_|google_|azure)/;
 

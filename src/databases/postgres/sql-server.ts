@@ -2,7 +2,14 @@
 import type { Readable } from 'node:stream';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { Loaded } from '../dumps.ts';
-import type { LoadingServer, ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
+import type {
+  LoadingServer,
+  ServerRef,
+  SettingInShell,
+  SqlAccount,
+  SqlClient,
+  SqlServer,
+} from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { countLivePostgres } from './count-live.ts';
 import { countedName, countPostgres } from './counted.ts';

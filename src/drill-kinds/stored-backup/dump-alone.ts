@@ -58,7 +58,8 @@ async function planServer(
   );
   const database = requireSame(name, named, dump);
   // SQLite has no server, and so no version to ask for.
-  const image = given ?? (dump.database || !('images' in database) ? database.alone.imageFor(dump) : undefined);
+  const image =
+    given ?? (dump.database || !('images' in database) ? database.alone.imageFor(dump) : undefined);
   if (image === undefined) throw statesNoVersion(dump, database);
   const ofImage = kindOfImage(image);
   if (ofImage !== undefined && !('load' in fields) && familyOf(ofImage) !== familyOf(database.kind))

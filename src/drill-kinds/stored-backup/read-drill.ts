@@ -13,6 +13,7 @@ import { readBroughtStacks } from '../../pipeline/restore/runbook/brought-stacks
 import { planRunbook, type PlannedRunbook } from '../../pipeline/restore/runbook/plan.ts';
 import { findRunbookTargets } from '../../pipeline/restore/runbook/runbook-targets.ts';
 import { DrillError, reworded } from '../../support/errors.ts';
+import { withAskedImages } from '../../project/compose/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../../pipeline/locate/backed-up/allowed.ts';
 import { askedBackup } from '../../sources/asked.ts';
@@ -43,7 +44,9 @@ export async function readDrill(
   const isAlone = isDumpAlone(written);
   const fields = isAlone ? await withServers(written, { base, open }) : written;
   const read = await readStacks(fields, base, askedBackup(), open);
-  const stacks = read.stacks.map((one) => withOneVolume(isAlone ? { ...one, isGenerated: true } : one));
+  const stacks = withAskedImages(
+    read.stacks.map((one) => withOneVolume(isAlone ? { ...one, isGenerated: true } : one)),
+  );
   const drill = withFullPaths(fields, stacks);
   requireAllowed(stacks, drill, read.leftOut);
   const runbook = drill.runbook && (await planRunbook(drill.runbook, base));

@@ -76,7 +76,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     ];
     services[name] = {
       // `docker save` loses digests; the right image was found before.
-      ...(image.includes('@') && { image: image.split('@')[0] }),
+      ...((image.includes('@') || service.replaces !== undefined) && { image: image.split('@')[0] }),
       // In the short form: the long one needs a newer version of the file format.
       ...(mounted.length > 0 && { volumes: mounted }),
       deploy: {

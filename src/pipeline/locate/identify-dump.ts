@@ -92,3 +92,13 @@ export const statesNoVersion = ({ path }: Identified, database?: StandaloneDatab
       : `${path} is a text file that names no database server and no version, as a dump does in its first lines`,
     `If it is a dump, name the image of its server, such as ${database?.alone.usualImage ?? 'postgres:17'}: pass it with --image, or set \`image\` in the restore target.`,
   );
+
+/** Returns the name of its drill: `shop-dump` for `backups/shop-2027-01-04.sql.gz`. */
+export function nameOfDump(path: string, taken: readonly string[]): string {
+  const [stem = ''] = /[a-z][a-z\d]*(?:[-_][a-z][a-z\d]*)*/.exec(posix.basename(path).toLowerCase()) ?? [];
+  const usual = stem.endsWith('dump') ? stem : [stem, 'dump'].filter(Boolean).join('-');
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? usual : `${usual}-${number}`;
+    if (!taken.includes(name)) return name;
+  }
+}

@@ -47,6 +47,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const sources = selectFacts(events, 'source');
   const newestFiles = selectFacts(events, 'newest-file');
   const newestRecords = selectFacts(events, 'newest-record');
+  const migration = selectFacts(events, 'migration').at(-1);
   const restoreForecast = selectFacts(events, 'restore-forecast').at(-1);
   const differences = selectEvents(events, 'adapted').flatMap((event) => event.differences);
   const nodesAt = (when: 'before' | 'after') =>
@@ -91,6 +92,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         ...(newestRecords.length > 0 && { newestRecords }),
         ...(plan.isProject && { isProject: true }),
         ...(plan.hasNoApplication && { hasNoApplication: true }),
+        ...(plan.upgrade && { upgrade: { images: plan.upgrade, ...(migration && { migration }) } }),
         ...(plan.restoreCommand !== undefined && { restoreCommand: plan.restoreCommand }),
         ...(restoreForecast && { restoreForecast }),
         ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),

@@ -20,6 +20,7 @@ import { DisasterFact } from '../../model/failure.ts';
 import { JobOutputFact } from '../../model/job-output.ts';
 import { PartFact } from '../../model/part.ts';
 import { RestoreForecast } from '../../model/restore-forecast.ts';
+import { MigrationFact, ReplacedImage } from '../../model/upgrade.ts';
 import { RunbookFact } from '../../model/runbook.ts';
 import { Basis } from '../../drill/verdict/basis.ts';
 import { ProductionFact } from '../../model/production.ts';
@@ -159,6 +160,10 @@ export const Report = z.object({
         .describe('time of the newest row that was found in each restored dump'),
       isProject: z.literal(true).optional().describe('set for a project of docker compose'),
       hasNoApplication: z.literal(true).optional().describe('set if the drill restored dumps alone'),
+      upgrade: z
+        .object({ images: z.array(ReplacedImage), migration: MigrationFact.optional() })
+        .optional()
+        .describe('set for an upgrade rehearsal'),
       restoreCommand: z.string().optional().describe('command that does the same restore on a real engine'),
       restoreForecast: RestoreForecast.optional().describe(
         'what that command would say on an empty machine; it does not affect the verdict',

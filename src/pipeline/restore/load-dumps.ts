@@ -46,13 +46,19 @@ export async function loadDump(
   const dump = await (opening ?? openStoredDump(item));
   const load = async (): Promise<Loaded> =>
     sql.load(server, dump.stream, roles && (await openDecrypted(roles)));
-  const { hasLostPasswords = false, createdRoles = [], ...asItIs } = await judged(session, service, dump, () =>
+  const {
+    hasLostPasswords = false,
+    createdRoles = [],
+    ...asItIs
+  } = await judged(session, service, dump, () =>
     load().catch((error: unknown) =>
       explainOnlyRows(hasNoApplication(session) ? blamePlainServer(error, service) : error, item),
     ),
   );
   const loaded =
-    createdRoles.length === 0 ? asItIs : withWarning(asItIs, found('dump-roles-created', { roles: createdRoles }));
+    createdRoles.length === 0
+      ? asItIs
+      : withWarning(asItIs, found('dump-roles-created', { roles: createdRoles }));
   const flaws = target.isFurther ? {} : await findLockedOut(session, target, hasLostPasswords).catch(unasked);
   if (flaws instanceof DrillError)
     return withWarning(

@@ -129,6 +129,8 @@ export interface ServiceFacts {
   /** As in the swarm: `shop_db`. */
   readonly fullName: string;
   readonly image: string;
+  /** In an upgrade rehearsal, the image that the compose files name instead. */
+  readonly replaces?: string;
   /** Its `entrypoint`, then its `command`. Never print it: some have a password. */
   readonly run: string;
   /** Its `user`; empty or undefined for that of its image. */

@@ -30,6 +30,8 @@ export async function reportUnstarted(
   const isOfPerson = !(error instanceof DrillError) || ['usage', 'stopped'].includes(error.code);
   if (isOfPerson && isWatched()) return;
   const given = optionsIn(args);
+  // An upgrade rehearsal is no night.
+  if (given['image'] !== undefined) return;
   const reports = resolve(given['reports'] ?? DEFAULT_REPORTS);
   const reason = reasonOf(error).replace(/^error: /, '');
   const print = (text: string): void => console.error(text);
@@ -48,7 +50,7 @@ export async function reportUnstarted(
 
 /** Returns the value of each option that was given, without those that are empty. */
 function optionsIn(args: readonly string[]): Readonly<Record<string, string | undefined>> {
-  const names = ['reports', 'notify', 'evidence', 'signing-key', 'ledger-branch'];
+  const names = ['reports', 'notify', 'evidence', 'signing-key', 'ledger-branch', 'image'];
   const options = Object.fromEntries(names.map((name) => [name, { type: 'string' as const }]));
   const { values } = parseArgs({ args: [...args], options, strict: false });
   const given = Object.entries(values).filter(([, value]) => typeof value === 'string' && value !== '');

@@ -6,7 +6,7 @@ import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
 import { hideCryptoWarning } from '../../support/quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
-import { askForBackup } from '../../sources/asked.ts';
+import { askForBackup, askForImages } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
 import { drillOptions } from './settings.ts';
 import { forecastRestore } from '../restore-forecast.ts';
@@ -56,6 +56,7 @@ async function run(
   signal: AbortSignal,
 ): Promise<DrillEnd> {
   askForBackup(settings.at);
+  askForImages(settings.images);
   const drill = (await loadDrills({ name, file })).find((one) => one.name === name);
   if (!drill) throw new DrillError(`${file} declares no drill "${name}" any more`, { code: 'no-drill' });
   const runtime = createRuntime({ lab, run: settings.id, images: drill.plan.images, keep: settings.keep });

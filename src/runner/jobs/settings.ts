@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { RunOptions } from '../../drill/runtime.ts';
+import type { OtherImages } from '../../sources/asked.ts';
 import { runNameAt } from '../../support/clock.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { runCommand } from '../../support/project.ts';
@@ -19,6 +20,8 @@ export interface RunSettings extends Pick<
   readonly directory: string;
   /** As named with --engine; none: the one that is found. */
   readonly engines?: readonly string[] | undefined;
+  /** Set in an upgrade rehearsal. */
+  readonly images?: OtherImages | undefined;
   /** By the name of its drill, the arguments that name a dump on the command line. */
   readonly dumps?: Readonly<Record<string, readonly string[]>> | undefined;
 }
@@ -56,11 +59,26 @@ export function settingsIn(
     engineVersion,
     at,
     dumps,
+    images,
   }: Omit<RequestedSettings, 'reports' | 'isShared'> = {},
   runId = createRunId(),
 ): RunSettings {
   const id = runId.slice(0, 8);
-  return { runId, id, directory, seed, size, keep, objectives, engines, shard, engineVersion, at, dumps };
+  return {
+    runId,
+    id,
+    directory,
+    seed,
+    size,
+    keep,
+    objectives,
+    engines,
+    shard,
+    engineVersion,
+    at,
+    dumps,
+    images,
+  };
 }
 
 /** Creates a directory named after the current time (UTC); a second run in the same second gets `-2`. */
@@ -82,8 +100,8 @@ export async function createRunDirectory(reports: string, suffix = ''): Promise<
 export const drillOptions = (run: RunSettings, drill: string, alias = drill): RunOptions => ({
   ...run,
   dir: join(run.directory, drill),
-  // Another dump with the same name may be of another database.
-  reports: run.dumps?.[drill] ? undefined : dirname(run.directory),
+  // Another dump with the same name may be of another database, and a rehearsal changes no history.
+  reports: (run.dumps?.[drill] ?? run.images) ? undefined : dirname(run.directory),
   rerunCommand: formatRerunCommand(alias, run),
   signal: new AbortController().signal,
 });
@@ -91,7 +109,7 @@ export const drillOptions = (run: RunSettings, drill: string, alias = drill): Ru
 /** Returns the command that runs `drill` again with the same seed, size, objectives, engine and engine version. */
 export function formatRerunCommand(
   drill: string,
-  { seed, size, objectives, engines = [], engineVersion, at, dumps }: RunSettings,
+  { seed, size, objectives, engines = [], engineVersion, at, dumps, images = {} }: RunSettings,
 ): string {
   const options = [
     ...['--seed', seed, '--size', size],
@@ -99,6 +117,7 @@ export function formatRerunCommand(
     ...engines.flatMap((engine) => ['--engine', engine]),
     ...(engineVersion === undefined ? [] : ['--engine-version', engineVersion]),
     ...(at === undefined ? [] : ['--at', at]),
+    ...Object.entries(images).flatMap((pair) => ['--image', pair.join('=')]),
   ];
   return `${runCommand()} ${commandLine([...(dumps?.[drill] ?? [drill]), ...options])}`;
 }

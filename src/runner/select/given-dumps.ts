@@ -5,7 +5,7 @@ import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
 import { kindOfImage } from '../../databases/recognise.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import { findItem, storesOf } from '../../pipeline/locate/find-stored.ts';
-import { identifyDump, statesNoVersion } from '../../pipeline/locate/identify-dump.ts';
+import { identifyDump, nameOfDump, statesNoVersion } from '../../pipeline/locate/identify-dump.ts';
 import { isNamedAsDump } from '../../pipeline/locate/search/stored-dumps.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { DrillError, usage } from '../../support/errors.ts';
@@ -47,12 +47,16 @@ export async function writeDumpDrills(
     const pattern = `/${basename(real)}`;
     const { alone } = await findDatabase(from, pattern, image);
     const entry = { ...alone.entry(pattern), ...(image !== undefined && { image }) };
-    const name = freeName(path, [...taken, ...dumps.map((one) => one.name)]);
+    const name = nameOfDump(path, [...taken, ...dumps.map((one) => one.name)]);
     const file = join(base, `${name}.drill.yml`);
     await mkdir(base, { recursive: true });
     await writeAtomically(file, `${yamlLine({ from })}\nrestore:\n  ${yamlLine({ db: entry })}\n`);
     const flags = Object.entries({ '--image': image, '--key': key, '--passphrase-file': passphraseFile });
-    dumps.push({ name, file, words: [path, ...flags.flatMap(([flag, value]) => (value ? [flag, value] : []))] });
+    dumps.push({
+      name,
+      file,
+      words: [path, ...flags.flatMap(([flag, value]) => (value ? [flag, value] : []))],
+    });
   }
   return dumps;
 }
@@ -80,15 +84,5 @@ async function findDatabase(
       );
     // The drill finds the same fault before it needs a server, and reports it.
     return STANDALONE[0] as StandaloneDatabase;
-  }
-}
-
-/** Returns `shop-dump` for `backups/shop-2027-01-04.sql.gz`. */
-function freeName(path: string, taken: readonly string[]): string {
-  const [stem = ''] = /[a-z][a-z\d]*(?:[-_][a-z][a-z\d]*)*/.exec(basename(path).toLowerCase()) ?? [];
-  const usual = stem.endsWith('dump') ? stem : [stem, 'dump'].filter(Boolean).join('-');
-  for (let number = 1; ; number++) {
-    const name = number === 1 ? usual : `${usual}-${number}`;
-    if (!taken.includes(name)) return name;
   }
 }

@@ -15,6 +15,7 @@ import {
 } from '../../../project/drill-file/without-drill.ts';
 import { type FindOptions, shareStores, storesOf } from '../../../pipeline/locate/find-stored.ts';
 import { type Answers, Choices } from '../choices.ts';
+import { initDumps } from '../dumps-alone.ts';
 import type { Todo } from '../drill-text.ts';
 import type { InitOptions } from '../init.ts';
 import { findSource } from '../source.ts';
@@ -32,6 +33,8 @@ export interface InitialisedProject {
   readonly state: 'ready' | 'needs an answer' | 'no data' | 'keeps no data' | 'has a drill' | 'unreadable';
   /** Names of the projects, if it is a drill of several. */
   readonly members?: readonly string[];
+  /** Set if it is a dump without a project. */
+  readonly isDump?: true;
   /** Its drill, if one was written. */
   readonly file?: string;
   readonly todos: readonly Todo[];
@@ -53,7 +56,7 @@ interface Planned {
 /**
  * Finds the projects, reads them, groups those that share a database server, asks, and writes each drill as soon as it is finished.
  * Leaves a drill that exists as it is, unless `force` is set.
- * @throws DrillError as `findProjects`; `usage` if there is no project
+ * @throws DrillError as `findProjects`; `usage` if there is neither a project nor a dump
  */
 export async function initMachine(from: string, options: MachineOptions): Promise<InitialisedProject[]> {
   const { progress = () => undefined } = options;
@@ -61,7 +64,16 @@ export async function initMachine(from: string, options: MachineOptions): Promis
   using _shared = shareStores(base);
   const backup = { base, open: storesOf(base) };
   progress('listing the backup');
-  const found = await findAll(findSource(from, options.env, base), backup.open);
+  const source = findSource(from, options.env, base);
+  const found = await findAll(source, backup.open);
+  if (found.length === 0) {
+    const dumps = await initDumps(source, backup, options.force === true);
+    if (dumps.length > 0) return dumps;
+    throw usage(
+      `the newest backup in ${(await backup.open(source)).name} has no compose file, and no database dump`,
+      'Pass `init` the path of a compose file on this machine, or change your backup job to include the directories that contain your compose files.',
+    );
+  }
   const kind = options.stack ? 'stack' : options.compose ? 'project' : undefined;
   const read = await readProjects(found, { ...backup, kind }, (done) =>
     progress('reading compose files', done, found.length),
@@ -90,11 +102,7 @@ async function findAll(source: StoreSource, open: FindOptions['open']): Promise<
     const { directory: archives, ...others } = source;
     found.push(...(await findProjects({ archives, ...others }, open).catch(() => [])));
   }
-  if (found.length > 0) return found;
-  throw usage(
-    `the newest backup in ${(await open(source)).name} has no compose file`,
-    'Pass `init` the path of a compose file on this machine, or change your backup job to include the directories that contain your compose files.',
-  );
+  return found;
 }
 
 async function planDrills(

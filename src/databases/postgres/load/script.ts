@@ -5,7 +5,8 @@ import type { Readable } from 'node:stream';
 const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
 const SHOWN_BYTES = 12;
-const OF_INTEREST = /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|CREATE (?:EXTEN|ROLE |POLIC|SCHEM|USER )|\\|--)/;
+const OF_INTEREST =
+  /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|CREATE (?:EXTEN|ROLE |POLIC|SCHEM|USER )|\\|--)/;
 const FIRST_OF_INTEREST = new Set(Buffer.from('CIGRAS\\-'));
 const COPY = /^COPY .* FROM stdin\b.*;\s*$/i;
 /** Forbids commands of psql, which this program needs. Older versions don't know it. */

@@ -167,9 +167,9 @@ export function dumpsToOffer({ database }: ServiceFacts, dumps: readonly StoredD
 const KEPT = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly', 'latest'];
 
 /** Returns the newest copy, if all are copies of one dump. */
-export function onlyOf(dumps: readonly StoredDump[]): StoredDump | undefined {
+export function onlyOf<T extends Pick<StoredDump, 'pattern'>>(dumps: readonly T[]): T | undefined {
   if (new Set(dumps.map(({ pattern }) => dumpName(pattern))).size !== 1) return undefined;
-  const rankOf = ({ pattern }: StoredDump): number =>
+  const rankOf = ({ pattern }: T): number =>
     KEPT.findIndex((name) => pattern.toLowerCase().split('/').includes(name));
   return dumps.toSorted((a, b) => rankOf(a) - rankOf(b))[0];
 }

@@ -10,6 +10,7 @@ import { utcNow } from '../../../support/clock.ts';
 import { readText } from '../../../support/read-text.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
+import { listReplaced } from '../../../project/compose/other-images.ts';
 import { type HostFile, listFiles } from '../../deploy/host-files.ts';
 import { readCommitted } from '../../../project/mounts/clone.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -71,6 +72,8 @@ function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: stri
 }
 
 async function write(restored: RestoredStacks, drillFile: string, proof: Proof): Promise<void> {
+  // The file is about the images of the compose files.
+  if (listReplaced(restored.session.stacks).length > 0) return;
   const file = fileOf(drillFile);
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () => console.log(describeProof(proof, restored, file)),

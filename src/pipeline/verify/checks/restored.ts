@@ -28,6 +28,8 @@ export interface Filled {
   readonly data: RestoredData;
   /** Set if the user's own runbook has restored them. */
   readonly runbook?: FollowedRunbook | undefined;
+  /** In an upgrade rehearsal, each database before the application started: servers by their full names. */
+  readonly countedBefore?: ReadonlyMap<string, Counted | Error>;
   /** How long it took to restore them. */
   readonly seconds: number;
   /** Set by a TypeScript drill, which may have restored only these. Checks must leave its other data in place. */

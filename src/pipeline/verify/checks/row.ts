@@ -34,4 +34,6 @@ export interface CheckRow {
 
 /** Returns why the runner skips the row; undefined if it runs it. */
 export const exemptionOf = ({ except, writes, readOnly }: CheckRow, runner: Runner): string | undefined =>
-  except?.[runner] ?? (runner === 'dump' ? except?.yaml : undefined) ?? (runner === 'restore' && !readOnly ? writes : undefined);
+  except?.[runner] ??
+  (runner === 'dump' ? except?.yaml : undefined) ??
+  (runner === 'restore' && !readOnly ? writes : undefined);

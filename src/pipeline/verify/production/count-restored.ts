@@ -19,11 +19,14 @@ export function countRestored(restored: RestoredDatabases, service: ServiceFacts
 }
 
 async function count(
-  { session, startedAt, runbook, drill }: RestoredDatabases,
+  { session, startedAt, runbook, drill, countedBefore }: RestoredDatabases,
   service: ServiceFacts,
 ): Promise<Counted> {
   const starting = { session, startedAt, isByRunbook: runbook !== undefined, rto: drill.rto };
-  const counted = await whenServerIsUp(starting, service, () => countWhenReady(session, service));
+  const counted =
+    countedBefore?.get(service.fullName) ??
+    (await whenServerIsUp(starting, service, () => countWhenReady(session, service)));
+  if (counted instanceof Error) throw counted;
   if (!runsSql(service)) return counted;
   // A TypeScript drill has written to its own table by now.
   const tables = Object.entries(counted.amounts.tables ?? {}).filter(([name]) => !name.includes(OWN_SCHEMA));

@@ -80,7 +80,7 @@ const onFile = (command: string): string[] => [
   `file=/volume/$(cat); [ -f "$file" ] && ${command} "$file"`,
 ];
 
-const filesInVolume = (volume: Volume): DatabaseFiles => ({
+export const filesInVolume = (volume: Volume): DatabaseFiles => ({
   async stat(input) {
     const { exitCode, output } = await runAsRoot(volume, '/volume:ro', onFile("stat -Lc '%s %.9Y'"), {
       input,

@@ -15,6 +15,8 @@ export interface RestoredDatabases extends Restore {
   readonly data: Pick<RestoredData, 'entries'>;
   readonly runbook?: object | undefined;
   readonly startedAt: number;
+  /** Counts that an upgrade rehearsal took before the application could migrate the data. */
+  readonly countedBefore?: ReadonlyMap<string, Counted | Error>;
   /** Set by a real restore, whose plan reports the servers that it does not restore. */
   readonly gaps?: readonly unknown[];
 }

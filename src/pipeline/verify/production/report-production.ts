@@ -41,5 +41,10 @@ async function compareImages({ swarm, stacks }: Session, manifests: readonly Man
     const fact = swarm.lab.images.find(({ reference }) => inFull(reference) === inFull(one.Image));
     return { fullName: serviceOf(one), imageId: one.ImageID, digest: fact?.digest, aliases: fact?.aliases };
   });
-  return findOtherImages(manifests, stacks, running);
+  // An upgrade rehearsal runs other images on purpose.
+  const replaced = stacks
+    .flatMap(({ services }) => services)
+    .filter(({ replaces }) => replaces !== undefined);
+  const others = running.filter((one) => !replaced.some((service) => service.fullName === one.fullName));
+  return findOtherImages(manifests, stacks, others);
 }

@@ -23,6 +23,7 @@ import { buildSummary } from './summary-view.ts';
 import { buildWaterfall } from './timeline-view.ts';
 import type { CheckResult } from '../../../../model/check.ts';
 import { briefReason } from './problems.ts';
+import { buildUpgrade } from './upgrade-view.ts';
 import { buildProduction } from './production-view.ts';
 
 export function buildDrillView(report: Report) {
@@ -38,6 +39,7 @@ export function buildDrillView(report: Report) {
     summary: buildSummary(report),
     ownSteps: buildSteps(report),
     production: buildProduction(report),
+    upgrade: buildUpgrade(report),
     findings: buildFindings(report),
     figures: buildFigures(report),
     ownBackup: report.stored && {

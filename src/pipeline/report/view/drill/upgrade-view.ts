@@ -1,0 +1,73 @@
+// An upgrade rehearsal, for the page and the terminal: the images, the time of the migration, and the tables before and after it.
+import { formatSeconds } from '../../../../support/clock.ts';
+import type { Report } from '../../schema.ts';
+import { formatInteger, pluralize } from '../format.ts';
+
+type Upgrade = NonNullable<NonNullable<Report['stored']>['upgrade']>;
+type Database = NonNullable<Upgrade['migration']>['databases'][number];
+
+/** Null for any other drill. */
+export function buildUpgrade({ stored }: Report) {
+  if (!stored?.upgrade) return null;
+  const { images, migration } = stored.upgrade;
+  const { seconds = null, databases = [] } = migration ?? {};
+  return {
+    images: images.map(({ service, from, to }) => `${service}: ${to} instead of ${from}`),
+    time:
+      seconds === null
+        ? 'not finished'
+        : `at most ${formatSeconds(seconds)}, from the start of the application until every service was up`,
+    databases: databases.map(describeDatabase),
+  };
+}
+
+function describeDatabase({ name, tables, uncounted }: Database) {
+  const totalOf = (when: 'before' | 'after'): string => {
+    const numbers = tables.flatMap((table) => table[when] ?? []);
+    const rows = numbers.reduce((sum, one) => sum + one, 0);
+    return `${pluralize(numbers.length, 'table')} with ${pluralize(rows, 'row')}`;
+  };
+  const rowsOf = (isChanged: boolean) =>
+    tables
+      .filter(({ before, after }) => (before !== after) === isChanged)
+      .map((table) => ({
+        name: table.name,
+        before: formatRows(table.before),
+        after: formatRows(table.after),
+      }));
+  const [changed, same] = [rowsOf(true), rowsOf(false)];
+  return {
+    summary:
+      uncounted === undefined
+        ? `${name}: ${totalOf('before')} before, and ${totalOf('after')} after`
+        : `${name}: not counted: ${uncounted}`,
+    changed: changed.length > 0 && {
+      label: `${pluralize(changed.length, 'changed table')} of ${name}`,
+      rows: changed,
+    },
+    same: same.length > 0 && {
+      label: `${pluralize(same.length, 'table')} of ${name} with the same count`,
+      rows: same,
+    },
+  };
+}
+
+const formatRows = (rows: number | null): string => (rows === null ? 'no table' : formatInteger(rows));
+
+/** Returns what to do if nothing else explains the result; undefined for any other drill, and if the lab or the backup is at fault. */
+export function adviseOnUpgrade({ stored, verdict, checks }: Report): string | undefined {
+  if (!stored?.upgrade) return undefined;
+  const { images } = stored.upgrade;
+  const lines = images.map(({ service, at }) => `${service}${at === undefined ? '' : ` (${at})`}`).join(', ');
+  if (verdict === 'recovered')
+    return `The backup works with the new images. To upgrade, change the image of ${lines}.`;
+  const isOfApplication = checks.some(
+    ({ kind = '', result, required }) =>
+      (result === 'fail' || (required && result === 'unproven')) && AFTER_MIGRATION.includes(kind),
+  );
+  return isOfApplication
+    ? `Do not change the image of ${lines} yet. If the drill is green without --image, correct the data or the settings that the error names, or rehearse a version in between.`
+    : undefined;
+}
+
+const AFTER_MIGRATION = ['services-run', 'application-answers', 'expectation'];

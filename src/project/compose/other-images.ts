@@ -1,0 +1,63 @@
+// Stacks with the images that `--image service=image` asks for.
+import { relative } from 'node:path';
+import { parseImageName } from '../../lab/named/name.ts';
+import type { ReplacedImage } from '../../model/upgrade.ts';
+import { askedImages } from '../../sources/asked.ts';
+import { readTextSync } from '../../support/read-text.ts';
+import { knowNames } from '../../support/redaction/names.ts';
+import { findService } from '../mounts/lookup.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from './facts.ts';
+import { nameOf } from './names.ts';
+
+/** @throws DrillError `usage` for a service that no stack has, and for an invalid name of an image */
+export function withAskedImages(stacks: readonly StackFacts[]): readonly StackFacts[] {
+  const images = new Map(
+    Object.entries(askedImages()).map(
+      ([name, image]) => [findService(name, stacks, '--image'), image] as const,
+    ),
+  );
+  if (images.size === 0) return stacks;
+  for (const image of images.values()) parseImageName(image);
+  knowNames([...images.values()]);
+  return stacks.map((stack) => ({
+    ...stack,
+    services: stack.services.map((service) => {
+      const image = images.get(service);
+      if (image === undefined) return service;
+      const { inProject } = service;
+      return {
+        ...service,
+        image,
+        replaces: service.image,
+        ...(inProject && { inProject: { ...inProject, built: undefined } }),
+      };
+    }),
+  }));
+}
+
+export const listReplaced = (stacks: readonly StackFacts[]): ReplacedImage[] =>
+  stacks.flatMap((stack) =>
+    stack.services.flatMap((service) => {
+      const { replaces: from, image: to } = service;
+      if (from === undefined) return [];
+      const at = findLine(stack, service, 'image:');
+      return { service: nameOf(service, stacks), from, to, ...(at !== undefined && { at }) };
+    }),
+  );
+
+/** Returns e.g. `compose.yml, line 12` for the first line of the service with this text, or else for the service itself. */
+export function findLine(stack: StackFacts, { position }: ServiceFacts, text: string): string | undefined {
+  if (stack.isGenerated) return undefined;
+  const lines = readTextSync(hereOf(stack, position.file))
+    .split('\n')
+    .slice(position.line - 1);
+  const indentOf = (line: string): number => line.search(/\S/);
+  const end = lines.findIndex(
+    (line, index) => index > 0 && /^\s*[^\s#]/.test(line) && indentOf(line) <= indentOf(lines[0] ?? ''),
+  );
+  const index = lines
+    .slice(0, end < 0 ? undefined : end)
+    .findIndex((line) => line.replace(/(?:^|\s)#.*/, '').includes(text));
+  const file = stack.backedUp ? position.file : relative(process.cwd(), position.file);
+  return `${file}, line ${position.line + Math.max(0, index)}`;
+}
