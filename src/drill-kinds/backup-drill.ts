@@ -17,7 +17,7 @@ import { readDrill, type ReadDrill } from './stored-backup/read-drill.ts';
 import { prepareSwarm, restoreBackup } from './stored-backup/restore-backup.ts';
 import { type FoundBackup, restorerOf } from './stored-backup/restorer.ts';
 import { recordMigration, restoreForUpgrade } from './stored-backup/upgrade.ts';
-import { listReplaced } from '../project/compose/other-images.ts';
+import { listReplaced } from '../project/drill-file/other-images.ts';
 import { monotonic } from '../support/clock.ts';
 import { scopeOf } from './stored-backup/scope.ts';
 import { coverageOfStack } from '../pipeline/verify/checks/coverage.ts';
@@ -159,6 +159,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       const history = { drillFile: file, reports: context.reports };
       return {
         ...found,
+        ordinaryRuns: context.ordinaryRuns,
         manifestSearch: findManifests(found.stored, { setting: drill.manifest, at: found.at, history }),
       };
     },

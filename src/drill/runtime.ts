@@ -63,6 +63,8 @@ export interface RunOptions {
   readonly dir: string;
   /** The directory of all runs. Default: nothing is remembered of this one. */
   readonly reports?: string | undefined;
+  /** @internal In an upgrade rehearsal, the directory of the ordinary runs. It is only read. */
+  readonly ordinaryRuns?: string | undefined;
   /** Which of the stored backups is restored: a day, a moment, or a name in the store. Default: the newest. */
   readonly at?: string | undefined;
   readonly seed: string;

@@ -39,9 +39,8 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   const { plan } = run.drill;
   // A store without the backup is the result: no node has to start for it.
   enterPhase(run, 'backup');
-  const found = await step('find the backup', () =>
-    plan.find({ at: run.options.at, reports: run.options.reports }),
-  );
+  const { at, reports, ordinaryRuns } = run.options;
+  const found = await step('find the backup', () => plan.find({ at, reports, ordinaryRuns }));
   await recordForecast(run, found);
 
   const { swarm } = await provision(run);

@@ -23,8 +23,13 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
    * Finds in the store what will be restored, before any node starts.
    * @param context.at an older backup than the newest: a day, a moment, or a name in the store
    * @param context.reports as for `controls`
+   * @param context.ordinaryRuns in an upgrade rehearsal, the directory of the runs with the old images
    */
-  find(context: { readonly at: string | undefined; readonly reports?: string | undefined }): Promise<F>;
+  find(context: {
+    readonly at: string | undefined;
+    readonly reports?: string | undefined;
+    readonly ordinaryRuns?: string | undefined;
+  }): Promise<F>;
   /** Lists what `find` would return: when and where each part was backed up. */
   listBackups(context: { readonly at: string | undefined }): Promise<readonly StoredBackup[]>;
   /** Prepares the empty swarm, and returns proof that it has nothing of what will be restored. The recovery clock starts after it. */

@@ -80,7 +80,9 @@ export async function prepareRehearsal(
   return {
     observe: ({ directory }) => [
       {
-        ended: async () => void (await writeRunReport(directory, null)),
+        async ended() {
+          await writeRunReport(directory, null);
+        },
         failed: () => rm(directory, { recursive: true, force: true }),
       },
       printSummary(directory, json, print),

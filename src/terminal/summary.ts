@@ -10,7 +10,7 @@ import { describeComparedData, listData } from '../pipeline/report/view/drill/da
 import { listJobErrors } from '../pipeline/report/view/drill/job-output-view.ts';
 import { briefReason, listDoubts, testsOwnBackup } from '../pipeline/report/view/drill/problems.ts';
 import { listFacts } from '../pipeline/report/view/drill/summary-view.ts';
-import { adviseOnUpgrade, buildUpgrade } from '../pipeline/report/view/drill/upgrade-view.ts';
+import { buildUpgrade } from '../pipeline/report/view/drill/upgrade-view.ts';
 import { formatLongDate, NOT_MEASURED } from '../pipeline/report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
@@ -61,7 +61,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const advice = asReachedHere(adviseOn(report));
   const hasUnprovenAdvice = areUnprovenAdvised(report);
   const isAdvised =
-    verdict === 'recovered' ||
+    (verdict === 'recovered' && !report.stored?.upgrade) ||
     hasOnlyRemedies(report) ||
     hasUnprovenAdvice ||
     result.some((line) => line.endsWith(advice));
@@ -82,7 +82,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
       `  ${lead}:`,
       ...errors.map((line) => `    | ${line}`),
     ]),
-    ...(isAdvised && adviseOnUpgrade(report) === undefined ? [] : [`  what to do: ${advice}`]),
+    ...(isAdvised ? [] : [`  what to do: ${advice}`]),
     ...(file ? [`  drill file: ${file}`] : []),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...formatRealRestore(report, colours).map((line) => audience.show(line, name)),

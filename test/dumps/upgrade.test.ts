@@ -52,12 +52,12 @@ const compose = (mount: string): string => `services:
 volumes: { db: {} }
 `;
 
-const drill = (subject: string): string => `${subject}
+const drill = (kind: string, file: string): string => `${kind}: { shop: ../${file} }
 images: ../images.tar
 from: { directory: ../dumps }
 restore:
   db: { postgres: /plain.sql }
-copies: { ../compose.yml: in git }
+copies: { ../${file}: in git }
 expect:
   - { sql: select count(*) from orders, at-least: 4000 }
 `;
@@ -84,8 +84,8 @@ beforeAll(async () => {
   );
   await project.write('old.yml', compose('/var/lib/postgresql/data'));
   await project.write('new.yml', compose('/var/lib/postgresql'));
-  await project.write('drills/old.drill.yml', drill('compose: { shop: ../old.yml }'));
-  await project.write('drills/new.drill.yml', drill('stack: { shop: ../new.yml }'));
+  await project.write('drills/old.drill.yml', drill('compose', 'old.yml'));
+  await project.write('drills/new.drill.yml', drill('stack', 'new.yml'));
   await project.write('evidence.yml', `notify:\n  - { kind: ping, url-env: PING_URL }\n`);
   vi.stubEnv('PING_URL', `http://127.0.0.1:${(monitor.address() as AddressInfo).port}/ping`);
 });
@@ -111,8 +111,8 @@ test('Postgres 18 and a migration are green, with the tables before and after', 
         {
           name: 'db',
           tables: [
-            { name: 'public.notes', before: null, after: 5001 },
-            { name: 'public.orders', before: 5001, after: 4500 },
+            { name: 'notes', before: null, after: 5001 },
+            { name: 'orders', before: 5001, after: 4500 },
           ],
         },
       ],
@@ -132,10 +132,11 @@ test('Postgres 18 with the mount path of 17 is not green, and the line is named'
   expect(report.failure?.hint).toContain('/var/lib/postgresql/data (old.yml, line 6)');
 });
 
-test('a migration that fails on the data is red, with its error and the line of the image', async () => {
+test('a migration that fails on the data is not green, with its error and the line of the image', async () => {
   const { report, output } = await rehearse('old', 'web=shop-web:3');
-  expect(outcome(report)).toMatch(/^not-recovered: .*check constraint/);
+  expect(outcome(report)).toMatch(/^inconclusive: .*check constraint/);
   expect(output).toContain('web (old.yml, line 8)');
+  expect(output).not.toMatch(/internet|swarm-drill accept/);
 });
 
 test('a substitute for the new image proves nothing', async () => {
@@ -150,6 +151,15 @@ test('rehearsals leave no history, evidence or proof, and send no ping', async (
   const files = await readdir(project.path, { recursive: true });
   expect(files.filter((one) => /ledger|evidence\.json|proof\.json|contents/.test(one))).toEqual([]);
   // Any other run does.
-  await project.swarmDrill('run', 'nobody');
+  expect(await project.swarmDrill('run', 'old')).toMatchObject({ exitCode: 0 });
   expect(pings).toBeGreaterThan(0);
+});
+
+test('after a green drill, the same migration is red, and the history stays as it is', async () => {
+  const remembered = () => readFile(join(project.path, 'reports/contents/old.json'), 'utf8');
+  const before = await remembered();
+  const { report, output } = await rehearse('old', 'web=shop-web:3');
+  expect(outcome(report)).toMatch(/^not-recovered: .*ran in an earlier drill.*check constraint/);
+  expect(output).toContain('web (old.yml, line 8)');
+  expect(await remembered()).toBe(before);
 });

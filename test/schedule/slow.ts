@@ -6,6 +6,7 @@ export const SLOW: readonly string[] = [
   'cli/mistakes',
   'cli/old-secrets',
   'cli/restore-forecast',
+  'cli/run-dump',
   'cli/start',
   'cli/swarm',
   'cli/swarm-bundle',

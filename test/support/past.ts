@@ -18,10 +18,10 @@ export async function openNights(subject = '/subject') {
   return {
     file,
     /** Returns `pass`, `fail`, `unproven` or `open`, with the findings, or else with why nothing was checked. */
-    night: async (judge: (past: Past) => Judged | Promise<Judged>) => {
+    night: async (judge: (past: Past) => Judged | Promise<Judged>, isUpgrade = false) => {
       // Nights are told apart by their times.
       await sleep(2);
-      const past = await readPast(subject, { drillFile, reports });
+      const past = await readPast(subject, { drillFile, reports, isUpgrade });
       const observe = async () => past.conclude(await judge(past));
       const check = await runCheck({
         name: '',

@@ -4,11 +4,8 @@ import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
 import { shareStores } from '../../pipeline/locate/find-stored.ts';
 import type { Todo } from '../../commands/init/drill-text.ts';
 import type { InitOptions } from '../../commands/init/init.ts';
-import {
-  type InitialisedProject,
-  initMachine,
-  type MachineOptions,
-} from '../../commands/init/machine/init-machine.ts';
+import type { InitialisedProject } from '../../commands/init/initialised.ts';
+import { initMachine, type MachineOptions } from '../../commands/init/machine/init-machine.ts';
 import { adviseOnDraft } from '../../commands/init/manifest-advice.ts';
 import { findSource } from '../../commands/init/source.ts';
 import { groupBy } from '../../support/backports/backports.ts';

@@ -9,6 +9,8 @@ interface Options {
   readonly image?: readonly string[];
   readonly key?: string;
   readonly passphraseFile?: string;
+  readonly at?: string | undefined;
+  readonly lastGood?: boolean;
 }
 
 /** @throws DrillError `usage` for an option that does not fit them */
@@ -23,6 +25,11 @@ export async function readSubjects(words: readonly string[], { image = [], ...op
       );
     return { names, files: [], images: image.length === 0 ? undefined : parseImages(image) };
   }
+  if (options.at !== undefined || options.lastGood)
+    throw usage(
+      '--at and --last-good choose among the backups of a drill, but a dump on the command line is a single backup',
+      'Pass the older dump instead, or write a drill for all of them with `swarm-drill init --from <directory>`.',
+    );
   if (image.length > 1 || (image.length > 0 && names.length > 0))
     throw usage(
       'with a dump, --image names one image, and applies to no drill',

@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { STANDALONE } from '../../databases/all.ts';
+import { STANDALONE, type StandaloneDatabase } from '../../databases/all.ts';
+import { POSTGRES } from '../../databases/postgres/postgres.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -15,7 +16,7 @@ import { dumpName, isNamedAsDump, onlyOf, seriesOf } from '../../pipeline/locate
 import { isNamedAsManifest } from '../../sources/manifest-name.ts';
 import { Choices } from './choices.ts';
 import { DrillText } from './drill-text.ts';
-import type { InitialisedProject } from './machine/init-machine.ts';
+import type { InitialisedProject } from './initialised.ts';
 
 type Store = Pick<FindOptions, 'base' | 'open'>;
 
@@ -42,7 +43,7 @@ export async function initDumps(
       continue;
     }
     // A damaged dump gets a drill, too, which says what is wrong with it.
-    const database = dump?.database ?? (STANDALONE[0] as (typeof STANDALONE)[number]);
+    const database: StandaloneDatabase = dump?.database ?? POSTGRES;
     const ownRoles = roles.length === 1 && database.dumps?.hasRolesApart ? roles[0]?.pattern : undefined;
     const needsImage = dump !== undefined && (!dump.database || database.alone.imageFor(dump) === undefined);
     const text = new DrillText(
@@ -102,7 +103,8 @@ async function findSeries(from: StoreSource, store: Store): Promise<Series[]> {
       if (dump.database ?? isNamed) found.push({ pattern, dump });
     } catch (error) {
       if (!(error instanceof DrillError)) throw error;
-      if (isNamed) found.push({ pattern, dump: undefined });
+      const isUnreadable = error.code === 'damaged-dump' && !/\.(?:tar|tgz)\b/i.test(pattern);
+      if (isNamed || isUnreadable) found.push({ pattern, dump: undefined });
     }
   }
   return found;

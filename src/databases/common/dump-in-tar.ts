@@ -63,7 +63,7 @@ async function* onlyFile(tar: Readable, name: string): AsyncGenerator<Buffer> {
         if (first !== undefined)
           throw usage(
             `${name} is a tar archive with several files (${first}, ${file}), so swarm-drill can't tell which one to load`,
-            'Under `restore` in the drill file, append the name of one dump to the path of the tar file, e.g. `db: { postgres: /dumps/all.tar.gz/shop.sql }`. If all files belong to one dump, as with mydumper, see "Use your own command" in docs/reference/drill-file.md.',
+            'Extract one dump, or name it under `restore` in the drill file: append the name of one dump to the path of the tar file, e.g. `db: { postgres: /dumps/all.tar.gz/shop.sql }`. If all files belong to one dump, as with mydumper, see "Use your own command" in docs/reference/drill-file.md.',
           );
         first = file;
         yield* entry as AsyncIterable<Buffer>;

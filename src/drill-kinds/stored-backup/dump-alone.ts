@@ -1,7 +1,6 @@
 // A drill of dumps without an application. It gets a stack with one server for each dump, and is then a drill like any other.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
 import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
 import { familyOf, kindOfImage } from '../../databases/recognise.ts';
 import { askedBackup } from '../../sources/asked.ts';
@@ -28,7 +27,7 @@ export async function withServers(
   );
   const file = join((await createPrivateFolder()).path, `${STACK}.yml`);
   const services = Object.fromEntries(servers.map(({ name, service }) => [name, service]));
-  await writeFile(file, stringify({ version: '3.8', services }, { version: '1.1' }));
+  await writeFile(file, `version: '3.8'\nservices: ${JSON.stringify(services)}\n`);
   return {
     ...written,
     stack: { [STACK]: file },

@@ -13,7 +13,7 @@ import { readBroughtStacks } from '../../pipeline/restore/runbook/brought-stacks
 import { planRunbook, type PlannedRunbook } from '../../pipeline/restore/runbook/plan.ts';
 import { findRunbookTargets } from '../../pipeline/restore/runbook/runbook-targets.ts';
 import { DrillError, reworded } from '../../support/errors.ts';
-import { withAskedImages } from '../../project/compose/other-images.ts';
+import { withAskedImages } from '../../project/drill-file/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../../pipeline/locate/backed-up/allowed.ts';
 import { askedBackup } from '../../sources/asked.ts';

@@ -9,7 +9,7 @@ import { monotonic } from '../../support/clock.ts';
 import { DrillError, labFailure, reasonOf } from '../../support/errors.ts';
 import { currentSignal, reportFact, step } from '../../support/trace.ts';
 import { nameOf } from '../../project/compose/names.ts';
-import { findLine } from '../../project/compose/other-images.ts';
+import { findLine } from '../../project/drill-file/other-images.ts';
 import { servicesToStart, type Session } from '../../pipeline/deploy/session.ts';
 import { startServers } from '../../pipeline/restore/fill-servers.ts';
 import { countWhenReady } from '../../pipeline/restore/load/count-service.ts';
@@ -122,7 +122,10 @@ export async function recordMigration(restored: RestoredStacks, upAt: number | u
       .map((table) => ({ name: table, before: first[table] ?? null, after: second[table] ?? null }));
     return { name, tables };
   });
-  const fact: MigrationFact = { seconds: upAt === undefined ? null : upAt - releasedAt, databases };
+  const fact: MigrationFact = {
+    seconds: upAt === undefined ? null : Number((upAt - releasedAt).toFixed(3)),
+    databases,
+  };
   reportFact({ event: 'migration', ...fact });
 }
 

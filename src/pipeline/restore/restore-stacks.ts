@@ -38,6 +38,8 @@ export interface FoundInStores {
   readonly swarm: SwarmFile | undefined;
   /** Set if an earlier backup than the newest was asked for. */
   readonly at?: string | undefined;
+  /** In an upgrade rehearsal, the directory of the runs with the old images. */
+  readonly ordinaryRuns?: string | undefined;
   readonly ofProject: readonly ProjectPath[];
   /** Places that nothing brings back. */
   readonly missingEntries: readonly MissingEntry[];

@@ -218,7 +218,7 @@ const noDrills = (project = PROJECT): Error =>
 function unknownDrill(name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
-    `expected the name of a drill, or the path of a ${SUFFIXES} file, got "${name}"`,
+    `expected the name of a drill, or the path of a dump or a ${SUFFIXES} file, got "${name}"`,
     `${meant ? `Did you mean "${meant}"? ` : ''}\`swarm-drill list\` lists all drills.`,
   );
 }

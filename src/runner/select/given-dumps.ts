@@ -2,13 +2,15 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
+import { POSTGRES } from '../../databases/postgres/postgres.ts';
 import { kindOfImage } from '../../databases/recognise.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import { findItem, storesOf } from '../../pipeline/locate/find-stored.ts';
 import { identifyDump, nameOfDump, statesNoVersion } from '../../pipeline/locate/identify-dump.ts';
 import { isNamedAsDump } from '../../pipeline/locate/search/stored-dumps.ts';
+import { requireKey } from '../../sources/archives/decrypt.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
-import { DrillError, usage } from '../../support/errors.ts';
+import { DrillError, reworded, usage } from '../../support/errors.ts';
 import { withoutEncryption } from '../../support/file-extensions.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { yamlLine } from '../../support/yaml.ts';
@@ -45,7 +47,14 @@ export async function writeDumpDrills(
       ...(passphraseFile !== undefined && { 'passphrase-file': resolve(passphraseFile) }),
     };
     const pattern = `/${basename(real)}`;
-    const { alone } = await findDatabase(from, pattern, image);
+    const { alone } = await findDatabase(from, pattern, options).catch((error: unknown) => {
+      throw error instanceof DrillError
+        ? reworded(
+            error,
+            error.message.replace(pattern, () => path),
+          )
+        : error;
+    });
     const entry = { ...alone.entry(pattern), ...(image !== undefined && { image }) };
     const name = nameOfDump(path, [...taken, ...dumps.map((one) => one.name)]);
     const file = join(base, `${name}.drill.yml`);
@@ -64,12 +73,14 @@ export async function writeDumpDrills(
 async function findDatabase(
   from: StoreSource,
   pattern: string,
-  image: string | undefined,
+  { image, key, passphraseFile }: DumpOptions,
 ): Promise<StandaloneDatabase> {
   const options = { base: process.cwd(), open: storesOf(process.cwd()), rpo: undefined };
   const find = (path: string) => findItem(from, path, options);
   try {
-    const dump = await identifyDump(await find(pattern), find);
+    const item = await find(pattern);
+    if ((key ?? passphraseFile) === undefined) await requireKey(item).catch(askForKey);
+    const dump = await identifyDump(item, find);
     const database = dump.database ?? STANDALONE.find(({ kind }) => image && kind === kindOfImage(image));
     if (database) return database;
     throw statesNoVersion(dump);
@@ -83,6 +94,13 @@ async function findDatabase(
         'Pass a dump of Postgres, MariaDB, MySQL, SQLite, Valkey, Redis or MongoDB, or the name of a drill.',
       );
     // The drill finds the same fault before it needs a server, and reports it.
-    return STANDALONE[0] as StandaloneDatabase;
+    return POSTGRES;
   }
+}
+
+/** GPG may have found the key in the user's keyring, so it is asked for only after a failure. */
+function askForKey(error: unknown): never {
+  throw error instanceof DrillError
+    ? usage(error.message, 'Pass the private key with --key, or the passphrase with --passphrase-file.')
+    : error;
 }

@@ -16,7 +16,7 @@ import {
 import { type FindOptions, shareStores, storesOf } from '../../../pipeline/locate/find-stored.ts';
 import { type Answers, Choices } from '../choices.ts';
 import { initDumps } from '../dumps-alone.ts';
-import type { Todo } from '../drill-text.ts';
+import type { InitialisedProject } from '../initialised.ts';
 import type { InitOptions } from '../init.ts';
 import { findSource } from '../source.ts';
 import { askOnce, findShared, type OpenQuestion } from './ask-once.ts';
@@ -26,20 +26,6 @@ import { findProjects, type FoundProject } from './find-projects.ts';
 import type { ReadProject } from './read-found.ts';
 import { readProjects } from './read-projects.ts';
 import { fitsOneDrill, type Group, groupByServers } from './shared-servers.ts';
-
-export interface InitialisedProject {
-  /** Of its drill, or else the path of its compose file in the backup. */
-  readonly name: string;
-  readonly state: 'ready' | 'needs an answer' | 'no data' | 'keeps no data' | 'has a drill' | 'unreadable';
-  /** Names of the projects, if it is a drill of several. */
-  readonly members?: readonly string[];
-  /** Set if it is a dump without a project. */
-  readonly isDump?: true;
-  /** Its drill, if one was written. */
-  readonly file?: string;
-  readonly todos: readonly Todo[];
-  readonly notes: readonly string[];
-}
 
 export interface MachineOptions extends InitOptions {
   /** Gets what it is doing. @param done of `all` projects */

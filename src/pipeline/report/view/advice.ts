@@ -11,14 +11,13 @@ import type { Report } from '../schema.ts';
 import { listSources } from './drill/backup-view.ts';
 import { reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
-import { adviseOnUpgrade } from './drill/upgrade-view.ts';
+import { adviseOnGreenUpgrade } from './drill/upgrade-view.ts';
 import { adviseOnRepair, BACKUP_JOB, listDoubtRemedies, listRemedies, type Remedy } from './remedies.ts';
 
 export function adviseOn(report: Report): string {
   const { verdict, failure, checks, stored, complete } = report;
-  const ofUpgrade = adviseOnUpgrade(report);
-  if (ofUpgrade !== undefined) return ofUpgrade;
-  if (verdict === 'recovered') return adviseOnRestore(report) ?? adviseOnGreen(report);
+  if (verdict === 'recovered')
+    return adviseOnGreenUpgrade(report) ?? adviseOnRestore(report) ?? adviseOnGreen(report);
   if (hasOnlyRemedies(report)) return joinRemedies(listRemedies(report));
   const isRed = verdict === 'not-recovered';
   if (failure && (failure.blame === 'finding') === isRed)

@@ -10,6 +10,7 @@ import { isUnresolved } from '../check-status.ts';
 import { isPartialLoss, restoredNothing } from '../job-failure.ts';
 import type { Report } from '../schema.ts';
 import { listDoubts, reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
+import { adviseOnFailedUpgrade } from './drill/upgrade-view.ts';
 
 export interface Remedy {
   readonly advice: string;
@@ -129,6 +130,8 @@ function adviseOnConsequence(check: CheckResult, failed: readonly CheckResult[])
 
 function adviseOnCheck(check: CheckResult, report: Report): string {
   const { kind } = identifyCheck(check);
+  const ofUpgrade = adviseOnFailedUpgrade(check, report);
+  if (ofUpgrade !== undefined) return ofUpgrade;
   if (kind === 'expectation') return adviseOnExpectation(report);
   if (reportsLostBackups(check)) return LOST_BACKUPS;
   if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;
@@ -166,11 +169,11 @@ const OF_FOLDERS =
 const NEW_DATABASE =
   'Make sure that the backup job dumps each database that the application uses, and that the drill file loads each dump into the right database.';
 
-export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
+export const listDoubtRemedies = (report: Report): Remedy[] =>
   [
     ...groupBy(
-      checks.filter((check) => listDoubts(check).length > 0),
-      adviseOnDoubt,
+      report.checks.filter((check) => listDoubts(check).length > 0),
+      (check) => adviseOnFailedUpgrade(check, report) ?? adviseOnDoubt(check),
     ),
   ].map(([advice, own]) => ({ advice, checks: own }));
 

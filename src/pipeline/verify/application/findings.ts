@@ -36,6 +36,8 @@ export interface Remembering {
   readonly reports: string | undefined;
   /** Whether tonight says nothing about later nights, as with an older backup. */
   readonly isAside?: boolean;
+  /** Whether this is an upgrade rehearsal, which keeps nothing, and so has nothing to accept. */
+  readonly isUpgrade?: boolean;
 }
 
 /** What a check notes for the next drill, by thing. No name of a file or a page is in it. */
@@ -65,6 +67,8 @@ export const notCheckedFor = (reasons: readonly Coded[]): Detail => ({
 /** What earlier drills know about the subject of one check. */
 export interface Past {
   readonly usual: Usual;
+  /** Whether they ran with the old images, and this drill rehearses new ones. */
+  readonly isUpgrade: boolean;
   /** Returns the finding as a remark if somebody has accepted it. */
   readonly settle: (finding: Finding) => Finding;
   /** Keeps tonight for the next drill, and for `accept`. */
@@ -72,7 +76,10 @@ export interface Past {
 }
 
 /** @param subject its name among the contents; with a slash in front, no service or volume has it */
-export async function readPast(subject: string, { drillFile, reports, isAside }: Remembering): Promise<Past> {
+export async function readPast(
+  subject: string,
+  { drillFile, reports, isAside, isUpgrade = false }: Remembering,
+): Promise<Past> {
   const drill = toDrillFile(drillFile).name;
   const file = reports && contentsFile(reports, drill);
   const nights = file === undefined ? [] : await readCheckNights(file, subject);
@@ -81,12 +88,14 @@ export async function readPast(subject: string, { drillFile, reports, isAside }:
   );
   return {
     usual: nights.at(-1)?.usual ?? {},
+    isUpgrade,
     settle(finding) {
       const { thing, is, number, coveredBy = number } = finding;
       const consent = accepted.findLast(({ name, now }) => name === thing && coveredBy <= (now ?? 0));
       return consent && is !== 'remark' ? asAccepted(finding, consent) : finding;
     },
     async conclude(judged) {
+      if (isUpgrade) return observe(judged);
       if (file !== undefined && isAside !== true) await rememberCheckNight(file, subject, toNight(judged));
       return observe(judged, (thing) => acceptCommand(drill, thing, reports));
     },
@@ -116,14 +125,14 @@ const toNight = ({ findings, usual, sound = [] }: Judged): CheckNight => ({
 const MOST = 50;
 const WORST_FIRST = { fault: 0, doubt: 1, remark: 2 };
 
-function observe(judged: Judged, accept: (thing: string) => string): Observation {
+function observe(judged: Judged, accept?: (thing: string) => string): Observation {
   const { compared, detail, whyNotChecked = [], excluded = [] } = judged;
   const findings = judged.findings
     .toSorted((a, b) => WORST_FIRST[a.is] - WORST_FIRST[b.is])
     .slice(0, MOST)
     .map(({ thing, ...one }): Listed => ({
       ...one,
-      ...(one.is !== 'remark' && { accept: accept(thing) }),
+      ...(one.is !== 'remark' && accept && { accept: accept(thing) }),
     }));
   const faults = findings.filter(({ is }) => is === 'fault');
   const doubts = findings.filter(({ is }) => is === 'doubt');

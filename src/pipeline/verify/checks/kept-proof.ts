@@ -10,7 +10,7 @@ import { utcNow } from '../../../support/clock.ts';
 import { readText } from '../../../support/read-text.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
-import { listReplaced } from '../../../project/compose/other-images.ts';
+import { listReplaced } from '../../../project/drill-file/other-images.ts';
 import { type HostFile, listFiles } from '../../deploy/host-files.ts';
 import { readCommitted } from '../../../project/mounts/clone.ts';
 import type { RestoredStacks } from './restored.ts';

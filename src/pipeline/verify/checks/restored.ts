@@ -101,6 +101,7 @@ export const remembering = (
   { drillFile, reports }: CheckContext,
 ): Remembering => ({
   drillFile,
-  reports,
+  reports: found.ordinaryRuns ?? reports,
   isAside: found.at !== undefined,
+  isUpgrade: found.ordinaryRuns !== undefined,
 });

@@ -1,5 +1,8 @@
 // An upgrade rehearsal, for the page and the terminal: the images, the time of the migration, and the tables before and after it.
+import type { CheckResult } from '../../../../model/check.ts';
+import { isOfKind } from '../../../../model/released-words.ts';
 import { formatSeconds } from '../../../../support/clock.ts';
+import { isUnresolved } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { formatInteger, pluralize } from '../format.ts';
 
@@ -54,20 +57,26 @@ function describeDatabase({ name, tables, uncounted }: Database) {
 
 const formatRows = (rows: number | null): string => (rows === null ? 'no table' : formatInteger(rows));
 
-/** Returns what to do if nothing else explains the result; undefined for any other drill, and if the lab or the backup is at fault. */
-export function adviseOnUpgrade({ stored, verdict, checks }: Report): string | undefined {
-  if (!stored?.upgrade) return undefined;
-  const { images } = stored.upgrade;
-  const lines = images.map(({ service, at }) => `${service}${at === undefined ? '' : ` (${at})`}`).join(', ');
-  if (verdict === 'recovered')
-    return `The backup works with the new images. To upgrade, change the image of ${lines}.`;
-  const isOfApplication = checks.some(
-    ({ kind = '', result, required }) =>
-      (result === 'fail' || (required && result === 'unproven')) && AFTER_MIGRATION.includes(kind),
-  );
-  return isOfApplication
-    ? `Do not change the image of ${lines} yet. If the drill is green without --image, correct the data or the settings that the error names, or rehearse a version in between.`
-    : undefined;
+const describeLines = ({ images }: Upgrade): string =>
+  images.map(({ service, at }) => `${service}${at === undefined ? '' : ` (${at})`}`).join(', ');
+
+/** Returns undefined for any other drill, and while a service or a page fails without changing the verdict. */
+export function adviseOnGreenUpgrade({ stored, verdict, checks }: Report): string | undefined {
+  if (!stored?.upgrade || verdict !== 'recovered') return undefined;
+  return checks.some((check) => isAfterMigration(check) && isUnresolved(check))
+    ? undefined
+    : `The backup works with the new images. To upgrade, change the image of ${describeLines(stored.upgrade)}.`;
 }
 
-const AFTER_MIGRATION = ['services-run', 'application-answers', 'expectation'];
+/** Returns undefined for any other drill, and for a check of the data before the migration. */
+export function adviseOnFailedUpgrade(check: CheckResult, { stored }: Report): string | undefined {
+  if (!stored?.upgrade || !isAfterMigration(check)) return undefined;
+  const next =
+    check.result === 'fail'
+      ? 'If the drill is green without --image, correct'
+      : 'Run the drill without --image, so that the next rehearsal can compare with it. If that is green, correct';
+  return `Do not change the image of ${describeLines(stored.upgrade)} yet. ${next} the data or the settings that the error names, or rehearse a version in between.`;
+}
+
+const isAfterMigration = (check: CheckResult): boolean =>
+  isOfKind(check, 'services-run', 'application-answers', 'expectation', 'own-tests');

@@ -106,6 +106,9 @@ function judgeOne(
     const finding = settle(mayLack === undefined ? 'fault' : 'doubt', { workedBefore: true });
     return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
   }
+  // The empty volumes have the new images, too, so only an earlier drill can show that these are not the cause.
+  if (past.isUpgrade && beforeOf(past.usual, key) === 'unknown' && onEmpty?.trouble !== undefined)
+    return { finding: settle('doubt', { hasNoEarlierDrill: true }), usual: FAILS };
   if (!onEmpty) {
     const accepted = settle('doubt');
     const finding = accepted.is === 'remark' ? accepted : settle('remark');

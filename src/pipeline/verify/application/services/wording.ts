@@ -10,6 +10,8 @@ export interface Evidence {
   readonly worksOnEmptyVolumes?: boolean;
   readonly failsAlikeOnEmptyVolumes?: boolean;
   readonly hasQueriedDatabase?: boolean;
+  /** In an upgrade rehearsal: it fails on empty volumes too, and no drill has run with the old images. */
+  readonly hasNoEarlierDrill?: boolean;
   /** What the drill did not restore, and the service may need. */
   readonly mayLack?: string | undefined;
 }
@@ -100,6 +102,8 @@ function withEvidence(reason: string, evidence: Evidence, openings: Openings): s
   if (workedBefore) return `${openings.worseThanBefore}: ${reason}${lack}`;
   if (worksOnEmptyVolumes) return `${openings.worseThanEmpty}: ${reason}${lack}`;
   const fails = openings.fails === undefined ? reason : `${openings.fails}: ${reason}`;
+  if (evidence.hasNoEarlierDrill)
+    return `${fails}${lack}; it fails on empty volumes too, and no earlier drill shows whether it works with the old images`;
   if (hasQueriedDatabase) return `${fails}${lack}, after it queried its database`;
   if (failsAlikeOnEmptyVolumes === undefined) return fails + lack;
   return failsAlikeOnEmptyVolumes

@@ -44,13 +44,18 @@ function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boole
 async function open(isPage: boolean) {
   const nights = await openNights();
   const emptied = { times: 0 };
-  const night = (tonight: Tonight, { empty = {}, lacks }: { empty?: Tonight; lacks?: string } = {}) =>
-    nights.night((past) =>
-      (isPage ? judgeAnswers : judgeServices)(lookedAt(tonight, isPage), {
-        application: { whatMayLack: () => lacks },
-        past,
-        lookAtEmpty: async () => (emptied.times++, lookedAt(empty, isPage)),
-      }),
+  const night = (
+    tonight: Tonight,
+    { empty = {}, lacks, isUpgrade }: { empty?: Tonight; lacks?: string; isUpgrade?: boolean } = {},
+  ) =>
+    nights.night(
+      (past) =>
+        (isPage ? judgeAnswers : judgeServices)(lookedAt(tonight, isPage), {
+          application: { whatMayLack: () => lacks },
+          past,
+          lookAtEmpty: async () => (emptied.times++, lookedAt(empty, isPage)),
+        }),
+      isUpgrade,
     );
   return { ...nights, night, emptied };
 }
@@ -121,6 +126,19 @@ describe.each([
     expect(await night(noMail)).toEqual(only('open', { error: noMail.fails }));
     expect(emptied.times).toBe(1);
     expect(await night({ ...noMail, image: 'web:2' })).toMatchObject({ result: 'unproven' });
+  });
+
+  test('that fails with a new image, also on empty volumes, is judged by the drills with the old one', async () => {
+    const upgraded = { fails, image: 'web:2' };
+    const rehearsal = { empty: upgraded, isUpgrade: true };
+    const [worked, failed] = [await open(isPage), await open(isPage)];
+    expect(await worked.night(upgraded, rehearsal)).toEqual(only('unproven', { hasNoEarlierDrill: true }));
+    await expect(readFile(worked.file)).rejects.toThrow('ENOENT');
+
+    await worked.night({});
+    expect(await worked.night(upgraded, rehearsal)).toEqual(only('fail', { workedBefore: true }));
+    await failed.night({ fails }, { empty: { fails } });
+    expect(await failed.night(upgraded, rehearsal)).toMatchObject({ result: 'open' });
   });
 
   test("that may need a file outside of tonight's part blames no backup, and is not green", async () => {

@@ -11,6 +11,7 @@ export const samples: Samples<typeof found> = {
     { ...CRASH, workedBefore: true },
     { ...CRASH, ...NEW, worksOnEmptyVolumes: true },
     { ...CRASH, ...NEW, failsAlikeOnEmptyVolumes: true },
+    { ...CRASH, ...NEW, hasNoEarlierDrill: true },
     { ...CRASH, ...NEW, mayLack },
     CRASH,
   ],

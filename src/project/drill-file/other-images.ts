@@ -6,8 +6,8 @@ import { askedImages } from '../../sources/asked.ts';
 import { readTextSync } from '../../support/read-text.ts';
 import { knowNames } from '../../support/redaction/names.ts';
 import { findService } from '../mounts/lookup.ts';
-import { hereOf, type ServiceFacts, type StackFacts } from './facts.ts';
-import { nameOf } from './names.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
+import { nameOf } from '../compose/names.ts';
 
 /** @throws DrillError `usage` for a service that no stack has, and for an invalid name of an image */
 export function withAskedImages(stacks: readonly StackFacts[]): readonly StackFacts[] {
