@@ -459,6 +459,13 @@ dump-lost-emoji:
       moreTables: 2
       characterSet: utf8mb3
     text: "emoji in shop.posts and 2 more tables have probably become question marks: the dump was written in utf8mb3, which cannot store emoji (use --default-character-set=utf8mb4)"
+dump-needs-extension:
+  - params:
+      image: postgres:17
+      extensions:
+        - pg_graphql
+        - supabase_vault
+    text: the dump needs the extensions pg_graphql, supabase_vault, which the image postgres:17 lacks
 dump-needs-force-option:
   - params:
       client: mariadb
@@ -474,6 +481,13 @@ dump-not-counted:
   - params:
       error: "the drill cannot count the rows: permission denied. This error says nothing about the backup."
     text: "the drill cannot count the rows: permission denied. This error says nothing about the backup."
+dump-roles-created:
+  - params:
+      roles:
+        - anon
+        - authenticated
+    text: "the dump names roles that it does not create, so the drill created them without login: anon, authenticated"
+    advice: Create these roles before a real restore, or back them up with the dump
 earlier-backup-unusable:
   - subject: uploads
     params:
@@ -2372,6 +2386,12 @@ service-not-running:
       workedBefore: false
       failsAlikeOnEmptyVolumes: true
     text: 'service "web" does not run: the log of service "web" says "the database is newer". The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected'
+  - subject: web
+    params:
+      error: the log of service "web" says "the database is newer"
+      workedBefore: false
+      hasNoEarlierDrill: true
+    text: 'service "web" does not run: the log of service "web" says "the database is newer"; it fails on empty volumes too, and no earlier drill shows whether it works with the old images'
   - subject: web
     params:
       error: the log of service "web" says "the database is newer"
