@@ -19,6 +19,9 @@ interface Listing {
 /** By name. A command without a listing is loaded to be listed. */
 export type Listings = Readonly<Record<string, Listing>>;
 
+/** By heading, the names of commands, in the order of the help. */
+export type Groups = Readonly<Record<string, readonly string[]>>;
+
 interface ProgramParts {
   readonly description: string;
   /** Printed after the usage, if the command or a top-level option is unknown. */
@@ -26,6 +29,7 @@ interface ProgramParts {
   readonly examples?: string;
   readonly commands: Commands;
   readonly listings?: Listings;
+  readonly groups?: Groups;
   /** Changes help and usage errors before they are printed. */
   readonly reword?: (text: string) => string;
   /** Is called after an error was printed, unless it was only a request for help. */
@@ -68,7 +72,11 @@ async function createProgram(args: readonly string[], parts: ProgramParts): Prom
     // A wait that met an invalid setting would take it for an answer.
     .hook('preAction', () => void timeoutScale());
   // A command without a description is for other programs.
-  for (const command of loaded) root.addCommand(command, { hidden: command.description() === '' });
+  for (const command of inGroups(loaded, parts.groups))
+    root.addCommand(command, { hidden: command.description() === '' });
+  // Commander adds `help` itself.
+  const lastGroup = Object.keys(parts.groups ?? {}).at(-1);
+  if (lastGroup !== undefined) root.commandsGroup(lastGroup).helpCommand(true);
   configure(root);
   if (afterUsage !== undefined) root.showHelpAfterError(`${usageHint(root)}\n${afterUsage}`);
   return root;
@@ -89,6 +97,14 @@ async function loadCommands(
       return listing && !args.includes(name) ? onlyListed(name, listing) : load();
     }),
   );
+}
+
+/** Gives each command its heading, and sorts them. Those without one come last. */
+function inGroups(commands: readonly Command[], groups: Groups = {}): Command[] {
+  const grouped = Object.entries(groups).flatMap(([heading, names]) =>
+    names.flatMap((name) => commands.find((one) => one.name() === name)?.helpGroup(heading) ?? []),
+  );
+  return [...new Set([...grouped, ...commands])];
 }
 
 /** Returns a command that can only be listed. `[options]` is printed like an optional argument, so it is declared as one. */

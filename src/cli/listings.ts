@@ -1,5 +1,14 @@
 // What `--help` shows of each command, so that it need not load them. test/cli/loading.test.ts compares this with the commands themselves.
-import type { Listings } from './command-line.ts';
+import type { Groups, Listings } from './command-line.ts';
+
+export const GROUPS: Groups = {
+  'Test a backup:': ['init', 'run', 'validate', 'list', 'watch', 'open', 'accept'],
+  'Test every night:': ['ci', 'notify', 'status', 'history', 'report'],
+  'In production:': ['manifest', 'restore', 'swarm'],
+  'Evidence for auditors:': ['keys', 'attest', 'verify', 'export'],
+  'Develop swarm-drill:': ['test', 'bench'],
+  'Solve problems:': ['doctor', 'clean'],
+};
 
 export const LISTINGS: Listings = {
   run: { usage: '[options] [drill...]', description: 'run drills (default: all) and write their reports' },

@@ -1,7 +1,7 @@
 // The program: its commands, and what becomes of a run that could not start.
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
-import { LISTINGS } from './listings.ts';
+import { GROUPS, LISTINGS } from './listings.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
 import { hideCryptoWarning } from '../support/quiet-node.ts';
 
@@ -37,11 +37,14 @@ const COMMANDS: Commands = {
 
 const examples = `
 Examples:
+  swarm-drill run backups/shop.dump     test a database dump alone, without a drill file
   swarm-drill init compose.yml --from /srv/restic --env backup.env
                                         write a drill of your own backup
   swarm-drill list                      list the drills
   swarm-drill run                       run every drill and write reports/latest/index.html
   swarm-drill run shop --keep           run the drill "shop" and keep its lab for inspection
+  swarm-drill run shop --image db=postgres:18
+                                        rehearse an upgrade with the backup of "shop"
   swarm-drill restore shop              restore its backup for real, on this machine
   swarm-drill doctor                    check what this machine can run
   swarm-drill clean                     remove the leftovers of killed runs
@@ -57,6 +60,7 @@ await runCommandLine(process.argv.slice(2), {
   examples,
   commands: COMMANDS,
   listings: LISTINGS,
+  groups: GROUPS,
   async onError([command, ...args], error, exitCode) {
     if (command !== 'run') return;
     const { reportUnstarted } = await import('../records/nights/unstarted.ts');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { LISTINGS } from '../../src/cli/listings.ts';
+import { GROUPS, LISTINGS } from '../../src/cli/listings.ts';
 import { MAIN, ROOT, swarmDrill } from '../support/program.ts';
 
 let project: string;
@@ -37,8 +37,18 @@ const matching = (files: readonly string[], pattern: RegExp): string[] =>
 test('--help lists each command as the command describes itself', async () => {
   // A command that is named among the arguments is loaded.
   const ofCommands = await swarmDrill('--help', ...Object.keys(LISTINGS));
-  expect(ofCommands.stdout).toContain('Commands:');
+  expect(ofCommands.stdout).toContain('Test a backup:');
   expect(await swarmDrill('--help'), 'src/cli/listings.ts is out of date').toEqual(ofCommands);
+});
+
+test('--help lists each command under a task, with init and run first', async () => {
+  const { stdout } = await swarmDrill('--help');
+  const [, listed = ''] = /\n\n(Test a backup:\n[^]*)Examples:/.exec(stdout) ?? [];
+  const names = [...listed.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+  expect(names.slice(0, 2)).toEqual(['init', 'run']);
+  expect(names).toEqual([...Object.values(GROUPS).flat(), 'help']);
+  expect(stdout, 'a command has no group in src/cli/listings.ts').not.toContain('Commands:');
+  expect(stdout).toMatch(/run backups\/shop\.dump[^]*run shop --image/);
 });
 
 test('--help loads no command and no bundled library', async () => {
