@@ -3,7 +3,8 @@
 // 1. Read the drill.
 export { readOf } from './backup-drill.ts';
 export { listLocalPaths, sourcesOf } from './stored-backup/machine-needs.ts';
-export { requireAccepted, requireNames } from './stored-backup/needs.ts';
+export { requireNames } from './stored-backup/needs.ts';
+export { requireAccepted } from './stored-backup/read-drill.ts';
 export type { ReadDrill } from './stored-backup/read-drill.ts';
 
 // 2. Find the backup.

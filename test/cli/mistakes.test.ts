@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Run } from '../../src/pipeline/report/schema.ts';
+import { needs } from '../support/needs.ts';
 import { MAIN } from '../support/program.ts';
 
 let project: string;
@@ -65,6 +66,22 @@ test.for([
   expect(listed.stdout).toMatch(/good .*\n.*shop /);
   expect(listed.stderr).toContain('The drill in drills/shop.drill.yml cannot start:\n');
   expect(listed.stderr).toMatch(reason);
+});
+
+test.for([
+  ['stack', '${UPLOADS:?set it}'],
+  ['stack', '${UPLOADS}/uploads'],
+  ['compose', '${UPLOADS:?set it}'],
+  ['compose', '${UPLOADS:?set it}/uploads'],
+  ['compose', '${UPLOADS}/uploads'],
+] as const)('names the variable without a value if a %s mounts %s', needs('root'), async ([kind, source]) => {
+  const compose = `services: { web: { image: web:1, volumes: ["${source}:/uploads"] } }`;
+  const drill = `${kind}: { shop: ../shop.yml }\nfrom: { directory: ../backup }\nrestore: { /srv/uploads: { files: /uploads } }`;
+  await writeFile(join(project, 'shop.yml'), compose);
+  await writeFile(join(project, 'drills/shop.drill.yml'), drill);
+  const { exitCode, stderr } = await swarmDrill('validate');
+  expect(exitCode).toBe(64);
+  expect(stderr).toMatch(/UPLOADS.* no value|no value: UPLOADS/);
 });
 
 test('a drill that `init` has begun is listed as unfinished, also if there is no other', async () => {

@@ -24,6 +24,7 @@ import { findOrigins } from '../../pipeline/locate/origins/find-origins.ts';
 import { describeEntry, describeMissing } from '../../pipeline/locate/origins/missing-entries.ts';
 import { findNamed } from '../../project/mounts/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from '../../pipeline/restore/swarm/file.ts';
+import { requireAccepted } from './read-drill.ts';
 import type { FoundBackup } from './restorer.ts';
 import { checkRoom, findRoom } from './room.ts';
 import { formatRoughly } from '../../support/size.ts';
@@ -258,21 +259,6 @@ async function checkObjects({ drill, options, readExternals }: Needs): Promise<C
     return describeExternalValues(values);
   });
   return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
-}
-
-/** @throws DrillError `usage` for files that Docker would refuse */
-export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
-  const [first, ...others] = request.stacks
-    .flatMap(({ problems }) => problems)
-    .filter(({ isFatal }) => isFatal);
-  if (!first) return;
-  const more = others.length === 0 ? '' : ` (and ${count(others.length, 'more error')})`;
-  throw usage(
-    `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
-    orchestratorOf(request).unit === 'project'
-      ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
-      : `Fix the problem at that line of the compose file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
-  );
 }
 
 /** @throws DrillError `usage`, with the variables that may be the cause */

@@ -9,10 +9,14 @@ import { pathsIn } from '../../project/drill-file/known-paths.ts';
 import { requirePartsFit } from '../../project/drill-file/may-be-in-parts.ts';
 import { findTargets, type Target, withFullPaths } from '../../project/drill-file/targets.ts';
 import { withOneVolume } from '../../project/mounts/data.ts';
+import { isUnknownName } from '../../project/mounts/lookup.ts';
 import { readBroughtStacks } from '../../pipeline/restore/runbook/brought-stacks.ts';
 import { planRunbook, type PlannedRunbook } from '../../pipeline/restore/runbook/plan.ts';
 import { findRunbookTargets } from '../../pipeline/restore/runbook/runbook-targets.ts';
-import { DrillError, reworded } from '../../support/errors.ts';
+import { DrillError, hintOf, reworded, usage } from '../../support/errors.ts';
+import { count } from '../../support/count.ts';
+import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
 import { withAskedImages } from '../../project/drill-file/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../../pipeline/locate/backed-up/allowed.ts';
@@ -69,6 +73,31 @@ function readTargets(drill: BackupDrill, stacks: readonly StackFacts[]): Target[
     requirePartsFit(drill, targets, stacks);
     return targets;
   } catch (error) {
-    throw error instanceof DrillError ? reworded(error, ownWordsOf(stacks)(error.message)) : error;
+    if (!(error instanceof DrillError)) throw error;
+    // A mount that Docker refuses, or whose variable has no value, is not where the drill file says. A runbook sets variables itself.
+    if (!drill.runbook) requireAccepted({ stacks });
+    const unset = stacks.flatMap(({ variables }) => variables).filter(({ isSet }) => !isSet);
+    const names = [...new Set(unset.map(({ name }) => name))].join(', ');
+    const reason = ownWordsOf(stacks)(error.message);
+    if (names === '' || drill.runbook || !isUnknownName(error)) throw reworded(error, reason);
+    throw usage(
+      `${reason}, and these variables have no value: ${names}`,
+      `If the compose file uses one of them for it, set that variable under \`env:\` in the drill file. Otherwise: ${hintOf(error)}`,
+    );
   }
+}
+
+/** @throws DrillError `usage` for files that Docker would refuse */
+export function requireAccepted(request: Pick<Stacks, 'stacks'>): void {
+  const [first, ...others] = request.stacks
+    .flatMap(({ problems }) => problems)
+    .filter(({ isFatal }) => isFatal);
+  if (!first) return;
+  const more = others.length === 0 ? '' : ` (and ${count(others.length, 'more error')})`;
+  throw usage(
+    `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
+    orchestratorOf(request).unit === 'project'
+      ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
+      : `Fix the problem at that line of the compose file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
+  );
 }

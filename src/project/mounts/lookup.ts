@@ -94,6 +94,10 @@ function findUsers(
   });
 }
 
+/** Whether the error says that the drill file names something that the compose files lack. */
+export const isUnknownName = ({ message }: Error): boolean => message.includes(NO_STACK_HAS);
+const NO_STACK_HAS = ': no stack has ';
+
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
   const withArticle = `${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what}`;
   const orBindMount =
@@ -101,7 +105,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
       ? ' For a bind mount, write its host path, such as ./uploads. A restore target with a `dump` has the name of its database service.'
       : '';
   return usage(
-    `${where}: no stack has ${withArticle} named "${name}"`,
+    `${where}${NO_STACK_HAS}${withArticle} named "${name}"`,
     known.length === 0
       ? `Your stacks define no ${what} at all, so remove or replace "${name}" in the drill file.${orBindMount}`
       : suggestNames(name, known),

@@ -5,7 +5,7 @@ import { labFailure } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import { hereOf, type StackFacts } from '../../../project/compose/facts.ts';
-import { composeReason } from '../../../project/compose/project/compose-config.ts';
+import { composeReason, UNKNOWN_FIELD } from '../../../project/compose/project/compose-config.ts';
 import { type Fields, isFields } from '../../../project/compose/raw.ts';
 import { listOwn } from '../containers.ts';
 import { serviceOf } from '../../../lab/swarm/service/containers.ts';
@@ -95,8 +95,6 @@ async function prepareProject(session: Session, stack: StackFacts, facts: NodeFa
   ]);
   return [...differences, ...unknown, ...built];
 }
-
-const UNKNOWN_FIELD = /: (\S+?):? [Aa]dditional propert(?:y (\w+) is|ies '(\w+)'.*) not allowed/;
 
 /**
  * Writes the compose file. The Compose that has read the project may be newer than that of the lab.

@@ -65,7 +65,7 @@ export async function readConfig(files: ProjectFiles, options: ConfigOptions): P
     } catch (error) {
       if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
       const [, name] = /required variable (\w+) is missing/.exec(error.output ?? '') ?? [];
-      if (name === undefined || required.includes(name)) throw refusal(files, error.output ?? '');
+      if (name === undefined || required.includes(name)) throw refusal(files, error.output ?? '', required);
       required.push(name);
     }
   }
@@ -105,13 +105,20 @@ const unsetIn = (warnings: string): string[] => [
   ...new Set([...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)].map(([, name = '']) => name)),
 ];
 
-function refusal({ files: [file] }: ProjectFiles, output: string): DrillError {
-  const unset = unsetIn(output);
+/** Has the path of the mapping, and the field in one of two groups. */
+export const UNKNOWN_FIELD = /: (?:(\S+?):? )?[Aa]dditional propert(?:y (\w+) is|ies '(\w+)'.*) not allowed/;
+
+/** @param required the variables for which Compose got a placeholder */
+function refusal({ files: [file] }: ProjectFiles, output: string, required: readonly string[]): DrillError {
+  const unset = [...required, ...unsetIn(output)];
+  const newer = UNKNOWN_FIELD.test(output)
+    ? " If production accepts this field, it has a newer Compose than this machine: install production's version here."
+    : '';
   const cause = unset.length === 0 ? '' : ` These variables have no value: ${unset.join(', ')}.`;
   return new DrillError(`${file}: docker compose refuses the project: ${composeReason(output)}`, {
     code: 'compose-refuses',
     blame: 'usage',
-    hint: `Correct the compose files or their variables. To reproduce the error, run \`docker compose config\` in the project directory.${cause}`,
+    hint: `Correct the compose files or their variables. To reproduce the error, run \`docker compose config\` in the project directory.${cause}${newer}`,
   });
 }
 
