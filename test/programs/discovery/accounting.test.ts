@@ -48,6 +48,33 @@ describe('the accounting of a backup', needs('root'), () => {
     expect(restored).toMatchObject({ files: 4, drills: ['shop'] });
     expect(items[0]).toMatchObject({ bytes: 300e6, note: expect.stringContaining('larger than 2 MB') });
   });
+
+  test('lists the data of a project without a drill, although a broad mount of another restores it', async () => {
+    const volumes = [
+      '/srv/notes:/data',
+      '${ROOT}/keys.db:/keys.db',
+      '/srv/music:/music:ro',
+      '/srv/${UNSET}/music:/m',
+    ];
+    const machine = await machineWith({
+      [`${STACKS}/browser/compose.yaml`]: app(['/srv:/files']),
+      [`${STACKS}/notes/compose.yaml`]: app(volumes, { container_name: 'notes', depends_on: ['typo'] }),
+      [`${STACKS}/notes/.env`]: 'ROOT=/srv',
+      'srv/notes/a': 'a',
+      'srv/keys.db': 'a',
+      'srv/music/b': 'b',
+    });
+    await machine.init();
+    const ofSrv = async (): Promise<string[]> =>
+      (await machine.items()).filter((one) => one.includes('/srv'));
+    expect(await ofSrv()).toEqual(['unclaimed directory /srv/notes', 'unclaimed files /srv/keys.db']);
+    const [backup] = await accountForBackups(machine.at('drills'));
+    expect(backup?.items.find(({ path }) => path === '/srv/notes')?.note).toBe(
+      `data of /${STACKS}/notes/compose.yaml, which has no drill`,
+    );
+    await machine.write({ 'without-drill.yml': `/${STACKS}/notes/compose.yaml: not in use` }, 'drills');
+    expect(await ofSrv()).toEqual([]);
+  });
 });
 
 describe('a newer sibling', needs('root'), () => {

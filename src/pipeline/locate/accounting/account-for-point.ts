@@ -20,6 +20,8 @@ interface Tally {
   readonly path: string;
   readonly kind: AccountedItem['kind'];
   readonly reason: string | undefined;
+  /** The compose file without a drill whose data it is. */
+  readonly project?: string | undefined;
   bytes: number;
   files: number;
   changedAt: number;
@@ -43,6 +45,7 @@ export async function accountForPoint(
   );
   const projects = accountForProjects(composeFiles, claims, drillNames);
   const tree = new ClaimTree([...claims, ...projects.claims]);
+  const withoutDrill = new ClaimTree(projects.dataWithoutDrill);
   const restored = { files: 0, bytes: 0, drills: new Set<string>() };
   const restoredDumps: StoredFile[] = [];
   const tallies = new Map<string, Tally>();
@@ -51,7 +54,19 @@ export async function accountForPoint(
     if (file.type !== 'file' || file.path.includes('/.git/') || isNamedAsManifest(file.path)) continue;
     const { claim, top } = tree.ofFile(file.path);
     const kind = kindOf(file.path);
-    if (claim && claim.reason === undefined) {
+    const data = withoutDrill.ofFile(file.path);
+    // A file browser's drill restores all of /srv, but never starts the project that keeps its data in /srv/notes.
+    if (
+      claim &&
+      claim.reason === undefined &&
+      top !== undefined &&
+      data.claim &&
+      data.top &&
+      data.top.length > top.length
+    ) {
+      const place = { path: data.top, kind: data.top === file.path ? kind : 'directory' } as const;
+      add(tallies, { ...place, reason: undefined, project: data.claim.reason }, file);
+    } else if (claim && claim.reason === undefined) {
       restored.files++;
       restored.bytes += file.bytes;
       if (claim.drill !== undefined) restored.drills.add(claim.drill);
@@ -75,7 +90,7 @@ function kindOf(path: string): 'dump' | 'archive' | 'files' {
 
 function add(
   tallies: Map<string, Tally>,
-  place: Pick<Tally, 'path' | 'kind' | 'reason'>,
+  place: Pick<Tally, 'path' | 'kind' | 'reason' | 'project'>,
   file: StoredFile,
 ): void {
   const tally = tallies.get(place.path) ?? {
@@ -102,7 +117,8 @@ function toItems(tallies: readonly Tally[], restoredDumps: readonly StoredFile[]
   const restoredNames = new Set(newestOfEach(restoredDumps).map(({ pattern }) => dumpName(pattern)));
   const newestRestored = restoredDumps.reduce((newest, { changedAt }) => Math.max(newest, changedAt), 0);
   const worthListing = tallies.filter(
-    ({ kind, bytes, reason }) => kind !== 'files' || bytes >= FEWEST_LOOSE || reason !== undefined,
+    ({ kind, bytes, reason, project }) =>
+      kind !== 'files' || bytes >= FEWEST_LOOSE || (reason ?? project) !== undefined,
   );
   return [...groupBy(worthListing, ({ kind }) => kind).values()]
     .flatMap((all) => newestOfEach(all.map((one) => ({ ...one, path: shownPathOf(one) }))))
@@ -114,8 +130,11 @@ function toItems(tallies: readonly Tally[], restoredDumps: readonly StoredFile[]
           changedAt <= newestRestored
         ),
     )
-    .map(({ kind, pattern, bytes, reason, ...tally }) => {
-      const note = reason ?? (kind === 'directory' || kind === 'files' ? describeContents(tally) : undefined);
+    .map(({ kind, pattern, bytes, reason, project, ...tally }) => {
+      const note =
+        reason ??
+        (project && `data of ${project}, which has no drill`) ??
+        (kind === 'directory' || kind === 'files' ? describeContents(tally) : undefined);
       return {
         kind,
         path: pattern,
@@ -180,5 +199,17 @@ function accountForProjects(
     ];
   });
   const read = ofProjects.filter(({ reason }) => reason !== undefined).map(({ pattern }) => pattern);
-  return { items, claims: ofProjects, listed: new Set([...all.map(({ path }) => path), ...read]) };
+  const dataWithoutDrill = all
+    .filter((file) => !claimOf(file) && !parts.has(file) && file.variantOf === undefined)
+    .flatMap((file) =>
+      [file, ...partsOf(file)]
+        .flatMap(({ dataPaths }) => dataPaths)
+        .map((pattern): Claim => ({ pattern, reason: file.pattern })),
+    );
+  return {
+    items,
+    claims: ofProjects,
+    dataWithoutDrill,
+    listed: new Set([...all.map(({ path }) => path), ...read]),
+  };
 }

@@ -2,13 +2,17 @@
 import { posix } from 'node:path';
 import { readFiles } from '../../../sources/read-files.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
+import { parseLiterally } from '../../../support/env-file/plain-dialects.ts';
 import { reasonOf } from '../../../support/errors.ts';
 import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { decodeText } from '../../../support/read-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
 import { writtenReferences } from '../backed-up/references.ts';
 import { OVERRIDES, USUAL } from '../../../project/compose/project/project-files.ts';
-import { type Fields, fieldsOf } from '../../../project/compose/raw.ts';
+import { readMount } from '../../../project/compose/entries.ts';
+import { interpolate } from '../../../project/compose/interpolate.ts';
+import { mapTexts } from '../../../project/compose/load-compose-files.ts';
+import { type Fields, fieldsOf, listOf } from '../../../project/compose/raw.ts';
 import { newestOfEach } from '../search/candidates.ts';
 import type { Stored } from '../search/tars.ts';
 
@@ -25,6 +29,8 @@ export interface ComposeFile {
   readonly cause?: string;
   /** The paths in the backup that Docker reads with it, as patterns if a variable is in them. */
   readonly references: readonly string[];
+  /** The paths of the host that its services write to, as far as the file and its `.env` tell. */
+  readonly dataPaths: readonly string[];
   /** Set if the file that Compose finds by itself in its directory has some of the same services. */
   readonly variantOf?: string;
 }
@@ -59,7 +65,8 @@ export async function findComposeFiles(listed: readonly Stored[]): Promise<Compo
   const found = newest.flatMap(({ file: { path, bytes, changedAt } }) => {
     const read = isYaml(path) ? parse(path, contents) : undefined;
     const pattern = posix.join(directories.get(posix.dirname(path)) ?? '', posix.basename(path));
-    return read ? { ...read, path, pattern, bytes, changedAt } : [];
+    if (!read) return [];
+    return { ...read, path, pattern, bytes, changedAt, dataPaths: dataPathsOf(read.content, path, contents) };
   });
   const byDirectory = groupBy(found, ({ path }) => posix.dirname(path));
   return found
@@ -160,6 +167,23 @@ const referencesOf = (content: Fields, path: string): string[] =>
     const open = written.replaceAll(/\$\{[^}]*\}|\$\w+/g, '*');
     return open.startsWith('*/') ? `*${open}` : posix.resolve(posix.dirname(path), open);
   });
+
+/** Does without Compose, which may refuse the project. Leaves out a mount with a variable that has no value. */
+function dataPathsOf({ services }: Fields, path: string, contents: Contents): string[] {
+  const directory = posix.dirname(path);
+  const dotenv = contents.get(posix.join(directory, '.env'));
+  const env = dotenv instanceof Buffer ? parseLiterally(dotenv.toString()) : {};
+  const isKnown = (entry: unknown): boolean =>
+    interpolate(JSON.stringify(entry), env).variables.every((name) => Object.hasOwn(env, name));
+  return Object.values(fieldsOf(services))
+    .flatMap((service) => listOf(fieldsOf(service).volumes).filter(isKnown))
+    .flatMap((entry) => {
+      const filled = mapTexts(entry, (text) => interpolate(text, env).text);
+      // This machine's home says nothing about the one that was backed up.
+      const mount = readMount(filled, directory, { HOME: '/nonexistent', ...env });
+      return typeof mount !== 'string' && mount.kind === 'bind' && !mount.readOnly ? mount.source : [];
+    });
+}
 
 /** Adds what Compose merges without being told: the override file, and the files that `.env` names. */
 function withRelatives(file: ComposeFile, beside: readonly ComposeFile[], contents: Contents): ComposeFile {
