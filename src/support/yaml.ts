@@ -1,12 +1,15 @@
 // Reads YAML, also with a schema: a mistake is named with its line, with what was expected and what came.
 import {
   Document,
+  isAlias,
   isCollection,
   isMap,
   isNode,
   isPair,
   isScalar,
+  isSeq,
   LineCounter,
+  type Pair,
   parseDocument,
   visit,
   type YAMLParseError,
@@ -127,6 +130,36 @@ export function replaceTexts(text: string, replacements: ReadonlyMap<string, str
     },
   });
   return parts.join('') + text.slice(done);
+}
+
+export interface WrittenKey {
+  readonly path: readonly string[];
+  /** Offsets in the text. */
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Follows aliases and merge keys, so several paths may lead to one key. @param pattern keys, with `*` for any but the last */
+export function findKeys(text: string, pattern: readonly string[]): WrittenKey[] {
+  if (!text.includes(pattern.at(-1) ?? '')) return [];
+  const document = parseDocument(text, { merge: true, uniqueKeys: false });
+  const pairsOf = (node: unknown): Pair[] => {
+    if (isAlias(node)) return pairsOf(node.resolve(document));
+    return (isMap(node) ? node.items : []).flatMap((pair) =>
+      isScalar(pair.key) && typeof pair.key.value === 'symbol'
+        ? (isSeq(pair.value) ? pair.value.items : [pair.value]).flatMap(pairsOf)
+        : pair,
+    );
+  };
+  const find = (node: unknown, above: readonly string[]): WrittenKey[] =>
+    pairsOf(node).flatMap(({ key, value }) => {
+      if (!isScalar(key) || !key.range || ![key.value, '*'].includes(pattern[above.length])) return [];
+      const path = [...above, String(key.value)];
+      return path.length < pattern.length
+        ? find(value, path)
+        : { path, start: key.range[0], end: key.range[1] };
+    });
+  return find(document.contents, []);
 }
 
 /** What comes along when a text is copied from a page. The library names other causes for it. */

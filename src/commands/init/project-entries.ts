@@ -1,6 +1,6 @@
 // Proposes the entries that one project or stack adds to a drill: what to restore, expect, leave out and allow.
 import { commandLine } from '../../support/program/shell.ts';
-import type { ObjectFacts, StackFacts } from '../../project/compose/facts.ts';
+import { describeIgnored, type ObjectFacts, type StackFacts } from '../../project/compose/facts.ts';
 import { readArchive } from '../../pipeline/locate/search/archive.ts';
 import { primariesOf } from '../../pipeline/locate/search/dump-jobs.ts';
 import type { Sources } from '../../pipeline/locate/search/sources.ts';
@@ -55,7 +55,7 @@ export async function proposeEntries(
     expect: proposeExpectations(stack, found, sources, choices),
     'leave-out': leftOut,
     allow: proposeAllow(original, restore, idle, choices),
-    notes: noteGaps(stack, found, sources),
+    notes: [...describeIgnored(whole), ...noteGaps(stack, found, sources)],
   };
 }
 

@@ -43,7 +43,15 @@ export interface BackedUp {
   /** A folder of this machine that stands for `/`, in which Docker can read the files. */
   readonly root: string;
   readonly files: readonly BackedUpFile[];
+  /** Fields that the Compose of this machine is too old for, such as `services.app.pre_start`. The facts lack them. */
+  readonly ignored: readonly string[];
 }
+
+export const describeIgnored = ({ backedUp }: StackFacts): string[] =>
+  backedUp?.ignored.map(
+    (field) =>
+      `${field.replace(/^services\./, '')}: ignored, because Compose on this machine does not support it`,
+  ) ?? [];
 
 export interface BackedUpFile extends Readonly<Record<'uid' | 'gid' | 'mode', number>> {
   readonly path: string;

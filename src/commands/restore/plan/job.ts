@@ -71,6 +71,12 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
       `the drill "${name}" has neither \`stack\` nor \`compose\`, so there is no application to restore`,
       'Add `stack` or `compose` to the drill. To restore only the swarm state, use `swarm-drill swarm restore`.',
     );
+  const ignored = read.stacks.flatMap(({ backedUp }) => backedUp?.ignored ?? []);
+  if (ignored.length > 0)
+    throw usage(
+      `the Compose of this machine is too old for ${ignored.join(', ')} in the backed-up compose files`,
+      "Install production's version of Docker Compose: a restore deploys the files unchanged.",
+    );
   requireAccepted(read);
   requireNames(read);
   return read;

@@ -1,5 +1,5 @@
 // What a drill changes in a project: only what the lab doesn't have, or must not touch. Each difference from the user's machine is reported.
-import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { describeIgnored, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { type Fields, fieldsOf, listOf, textOf } from '../../../project/compose/raw.ts';
 import type { AddedVolumes } from '../../../project/drill-file/targets.ts';
 import { needsOfReplaced, replacedVolume } from '../adapt.ts';
@@ -81,7 +81,7 @@ export function adaptProject(
       configs: withDrillValues(configs),
     },
     volumes: Object.values(volumes).flatMap((one) => (one.external === true ? textOf(one.name) : [])),
-    differences,
+    differences: [...differences, ...describeIgnored(stack)],
     requirements,
   };
 }

@@ -68,7 +68,7 @@ export async function readBackedUp(
   const stack = mapTexts(read, asOnMachine) as StackFacts;
   requireHarmless(stack.project?.values ?? {}, first);
   knowNames([...taken.files.map(({ path }) => path), ...stack.services.flatMap(namesIn)]);
-  return { ...stack, backedUp: { folder, pattern, root, path: taken.path, files: taken.files } };
+  return { ...stack, backedUp: { folder, pattern, root, ...taken } };
 }
 
 const nameIn = (pattern: string): string =>

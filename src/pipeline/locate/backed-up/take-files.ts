@@ -11,6 +11,7 @@ import type { BackedUpFile } from '../../../project/compose/facts.ts';
 import { lookUpInDotenv, readDotenv } from '../../../project/compose/project/dotenv.ts';
 import { isUsualName, OVERRIDES, SELECT_FILES } from '../../../project/compose/project/project-files.ts';
 import { followLinks } from './find-file.ts';
+import { withoutNewerFields } from './newer-fields.ts';
 import { type Reference, referencesIn, writtenReferences } from './references.ts';
 
 export interface TakenFiles {
@@ -19,6 +20,8 @@ export interface TakenFiles {
   /** What Docker merges, in this order. */
   readonly composeFiles: readonly string[];
   readonly files: readonly BackedUpFile[];
+  /** As `BackedUp.ignored`. */
+  readonly ignored: readonly string[];
 }
 
 export interface Wanted {
@@ -96,6 +99,7 @@ export async function takeFiles(
   const dotenv = once(async () =>
     isProject ? readDotenv(join(root, folder, '.env'), folder, env).catch(() => ({})) : {},
   );
+  const ignored = new Set<string>();
   const queue = new Map(composeFiles.map((path) => [`${path}\0${folder}`, { path, base: folder }]));
   for (const { path, base } of queue.values()) {
     await takeAll([{ path, kind: 'compose' }]);
@@ -119,9 +123,11 @@ export async function takeFiles(
       if (one.base !== undefined) queue.set(`${one.path}\0${one.base}`, { path: one.path, base: one.base });
     }
     const absolute = references.filter(({ written }) => /^[/~]|\$/.test(written));
+    const readable = isProject ? await withoutNewerFields(text) : { text, ignored: [] };
+    for (const field of readable.ignored) ignored.add(field);
     await write(
       join(root, path),
-      replaceTexts(text, new Map(absolute.map((one) => [one.written, root + one.path]))),
+      replaceTexts(readable.text, new Map(absolute.map((one) => [one.written, root + one.path]))),
     );
   }
   for (const path of taken.keys())
@@ -130,7 +136,7 @@ export async function takeFiles(
         `${path} in the backup has COMPOSE_ENV_FILES, which is not supported in a backed-up .env`,
         'In the drill file, list the files from COMPOSE_ENV_FILES under `env`, e.g. `env: [backup:/srv/shop/prod.env]`. Then, in production, remove COMPOSE_ENV_FILES from the .env file, and make a new backup.',
       );
-  return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
+  return { root, composeFiles, files: [...taken.values()].map(({ file }) => file), ignored: [...ignored] };
 }
 
 async function filesInVariables(root: string, folder: string): Promise<string[]> {
