@@ -24,12 +24,19 @@ const isNamedAsExport = (path: string): boolean =>
     isCalledCompressed(path) ||
     EXPORT_WORD.test(posix.basename(path)));
 
+/** `app.yml.bak` has the file extension of a dump, but a person or an editor has left it. */
+function isOldConfiguration(path: string): boolean {
+  const { ext } = posix.parse(path);
+  return /^\.(?:bak|backup)$/i.test(ext) && isNamedAsConfiguration(path.slice(0, -ext.length));
+}
+
 /** Judges by the name alone, for the files of a whole directory. */
 export const mayBeExport = (path: string): boolean =>
-  isNamedAsExport(path) ||
-  isNamedAsDump(path) ||
-  OF_SERVERS.test(path) ||
-  embeddedDatabaseAt(path) !== undefined;
+  !isOldConfiguration(path) &&
+  (isNamedAsExport(path) ||
+    isNamedAsDump(path) ||
+    OF_SERVERS.test(path) ||
+    embeddedDatabaseAt(path) !== undefined);
 
 /** Reads the start of the file if its name leaves the question open. An unreadable file counts as an export: the restore reports the error. */
 export async function isExport(point: RecoveryPoint, file: StoredFile): Promise<boolean> {

@@ -278,6 +278,16 @@ describe('a directory copy without a date', () => {
     expect(await Promise.all(['/keys', '/uploads', '/conf/app.yml'].map(daysAt))).toEqual([9, 9, 9]);
   });
 
+  test.for([
+    ['app.yml.bak', 0],
+    ['nginx.conf.backup', 0],
+    ['shop.bak', 30],
+  ] as const)('with %s among its newest files is %i days old', async ([name, days]) => {
+    await write('bk/uploads/1.txt', 0);
+    await write(`bk/keys/${name}`, 30);
+    expect(await daysAt('/keys')).toBe(days);
+  });
+
   test('does not renew a directory of dumps, or one that used to change daily', async () => {
     await write('bk/keys/new', 0);
     await write('bk/dumps/shop.sql.gz', 9);
