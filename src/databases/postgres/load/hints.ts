@@ -27,6 +27,10 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
     'The dump uses this object but does not create it. The object probably belongs to an extension: `pg_dump --schema` and `--table` leave extensions out. Dump the whole database, or add `--extension <name>` (since Postgres 14).',
   ],
   [
+    /^schema ".*" does not exist/,
+    'The dump uses this schema but has no `CREATE SCHEMA` for it: `pg_dump --table` leaves that statement out. Dump the whole database, or select the schema with `--schema` instead.',
+  ],
+  [
     /^(?:function|operator) .* does not exist/,
     'The dump is loaded with an empty search path, so names without a schema are not found. One of your own functions probably contains such a name. In the source database, run `ALTER FUNCTION <your function> SET search_path = public`, and make a new dump.',
   ],

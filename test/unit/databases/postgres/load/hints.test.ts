@@ -15,6 +15,7 @@ test.for([
   ['function public.uuid_generate_v4() does not exist', 'leave extensions out'],
   ['type "public.citext" does not exist', 'leave extensions out'],
   ['operator class "public.gin_trgm_ops" does not exist for access method "gin"', 'leave extensions out'],
+  ['schema "sales" does not exist', 'no `CREATE SCHEMA`'],
   ['function unaccent(text) does not exist', 'search path'],
 ] as const)('%s: %s', ([reason, advice]) => {
   expect(explainRefusal(reason, '17.5', '17.5').hint).toContain(advice);
