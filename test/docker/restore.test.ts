@@ -54,7 +54,11 @@ test(
         ...(await volumes.list()).map(({ Name }) => Name),
       ].sort();
     };
-    expect(await restore('--dry-run')).toEqual([]);
+    // The image that the plan has needed stays for the restore, with the volume that marks it as ours.
+    expect(await restore('--dry-run')).toEqual([
+      'debian:trixie-slim',
+      expect.stringMatching(/^swarm-drill-used-/),
+    ]);
     expect(await restore('--yes')).toEqual(['postgres:17', 'shop-web:latest', 'shop_db']);
   },
 );

@@ -78,6 +78,7 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
     at,
     reports,
     setsAside: setAside,
+    isDryRun: dryRun === true,
     withManager: managerOf(options),
     follow: (name, work) =>
       withTrace(traceOf(name), stopped.signal, () =>
@@ -88,7 +89,9 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
     async ask(plans) {
       if (plans.length > 1) console.log(`Order: ${plans.map(({ job }) => job.name).join(', ')}`);
       if (dryRun)
-        console.log('Nothing was changed. To carry out this plan, run the command again without --dry-run.');
+        console.log(
+          'Nothing was changed. To carry out this plan, run the command again without --dry-run. If a helper image was pulled for the plan, it stays until then.',
+        );
       else if (!yes) await withSignal(stopped.signal, () => requireYes(plans));
       return !dryRun;
     },

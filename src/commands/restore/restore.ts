@@ -24,6 +24,8 @@ export interface RestoreRequest extends JobOptions {
   /** The engines of the other nodes of a swarm. */
   readonly nodes: readonly string[];
   readonly withManager: WithManager;
+  /** Whether only the plans are wanted. */
+  readonly isDryRun: boolean;
   /** Runs work whose steps belong to this drill. */
   readonly follow: <T>(name: string, work: () => Promise<T>) => Promise<T>;
   readonly show: (plan: Plan) => void;
@@ -136,7 +138,7 @@ async function restoreProject(request: RestoreRequest, agreed: Planned, opened: 
 }
 
 /** A node that does not answer is left for a second run. */
-async function openMachines({ engine, nodes }: RestoreRequest, read: ReadDrill, opened: Opened) {
+async function openMachines({ engine, nodes, isDryRun }: RestoreRequest, read: ReadDrill, opened: Opened) {
   const { hasNodes } = orchestratorOf(read);
   if (hasNodes) await findDeployOptions();
   const subject = read.stacks
@@ -145,7 +147,8 @@ async function openMachines({ engine, nodes }: RestoreRequest, read: ReadDrill, 
     .join('.');
   const open = async (address: string | undefined): Promise<Machine> => {
     const machine = opened.use(await openMachine(address, subject));
-    opened.defer(() => removeImages(machine).catch(() => undefined));
+    // The restore that follows a dry run needs the same image, and removes it.
+    if (!isDryRun) opened.defer(() => removeImages(machine).catch(() => undefined));
     return machine;
   };
   const machines: [Machine, ...Machine[]] = [await open(engine)];
