@@ -1,5 +1,8 @@
 // Drills as tests of vitest that need no lab: those that can't start, and a project that has none.
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { ROOT } from '../support/program.ts';
 import { VitestProject } from '../support/vitest-project.ts';
 
 const AROUND = 'runs to its end, and meets its objectives';
@@ -33,6 +36,20 @@ test('a project without drills has no tests', async () => {
   expect(tests).toEqual({});
   expect(printed).toContain('No test files found');
   expect(printed).toContain('drills/**/*.drill.{ts,yml,yaml}');
+});
+
+test('the configuration of the manual loads without a warning in a project without "type": "module"', async () => {
+  const manual = await readFile(join(ROOT, 'docs/reference/typescript.md'), 'utf8');
+  const [, name = '', config = ''] = /^\/\/ (vitest\.config\.\w+)\n([^`]*)/m.exec(manual) ?? [];
+  await using project = await VitestProject.create({
+    'package.json': '{}',
+    'drills/shop.drill.yml': 'stacks: 5\n',
+  });
+  await rm(join(project.home, 'vitest.config.ts'));
+  await writeFile(join(project.home, name), config);
+  const { tests, printed } = await project.run();
+  expect(tests[AROUND]).toContain('drills/shop.drill.yml');
+  expect(printed).not.toMatch(/ESM|CommonJS/);
 });
 
 test('the configuration loads in a project without "type": "module"', async () => {
