@@ -128,7 +128,7 @@ describe('a folder in a folder of the same name', () => {
     test('is answered, and the drill is checked', async () => {
       expect(await typed('\r')).toMatchObject({
         exitCode: 0,
-        stdout: expect.stringContaining('nothing is missing'),
+        stdout: expect.stringContaining('Each restore target is in the backup'),
       });
       expect(await readFile(at(DRILL), 'utf8')).toContain('./gitea: { files: /gitea }\n');
     });

@@ -35,6 +35,10 @@ export async function checkWritten(
   return needs.filter((need) => need.state !== 'ok' && !isListed(need)).map((need) => formatFinding(need));
 }
 
+/** What it means that `checkWritten` has found nothing. A truncated dump passes it, and so does a directory that lacks most of its files. */
+export const ONLY_FOUND =
+  'Each restore target is in the backup, and is recent enough. Whether the data is complete and can be restored is not checked yet: only `run` shows that.';
+
 export function printManifestAdvice({ command, note }: ManifestAdvice): void {
   console.log(
     `\nTo compare with production, run this command on the production host before each backup:\n  ${command}\n${note}`,

@@ -14,7 +14,7 @@ import { usage } from '../../support/errors.ts';
 import { audienceOf, hasPerson } from '../../terminal/audience.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { printAccounting } from './init-accounting.ts';
-import { checkWritten, printManifestAdvice } from './init-check.ts';
+import { checkWritten, ONLY_FOUND, printManifestAdvice } from './init-check.ts';
 
 interface Checked extends Omit<InitialisedProject, 'state'> {
   readonly state: InitialisedProject['state'] | 'not in order' | 'proves nothing';
@@ -22,12 +22,12 @@ interface Checked extends Omit<InitialisedProject, 'state'> {
 }
 
 const HEADINGS: Readonly<Record<Checked['state'], string>> = {
-  ready: 'Ready',
+  ready: 'Ready to run',
   'proves nothing':
-    'Ready, and inconclusive until the backup has a manifest or you fill in these expectations',
+    'Ready to run, and inconclusive until the backup has a manifest or you fill in these expectations',
   'needs an answer': 'You need to fill these in',
   'not in order': 'Drill written, but validation found problems',
-  'no data': 'The backup contains no data of these projects',
+  'no data': 'No data of these projects was recognised in the backup',
   'keeps no data': 'No drill: excluded in drills/without-drill.yml',
   'has a drill': 'Left as they are (--force replaces them)',
   unreadable: 'No drill, because the compose files can’t be used',
@@ -107,7 +107,8 @@ function describeAll(projects: readonly Checked[]): string[] {
   return [
     ...Object.entries(HEADINGS).flatMap(([state, heading]) => {
       const own = projects.filter((one) => one.state === state);
-      return own.length === 0 ? [] : ['', `${heading}:`, ...own.flatMap(describe)];
+      const limits = state === 'ready' || state === 'proves nothing' ? [ONLY_FOUND] : [];
+      return own.length === 0 ? [] : ['', `${heading}:`, ...own.flatMap(describe), ...limits];
     }),
     ...(ofMachine.length === 0
       ? []

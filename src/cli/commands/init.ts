@@ -12,7 +12,7 @@ import { printAccounting } from './init-accounting.ts';
 import { initExample } from './init-example.ts';
 import { initFromBackup } from './init-machine.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
-import { checkWritten, printManifestAdvice } from './init-check.ts';
+import { checkWritten, ONLY_FOUND, printManifestAdvice } from './init-check.ts';
 import { countLinesOfDrill } from '../../commands/init/of-drill.ts';
 import { findAsk } from '../../terminal/ask.ts';
 import { adviseOnDraft } from '../../commands/init/manifest-advice.ts';
@@ -124,7 +124,7 @@ async function printCheck(file: string): Promise<FoundManifests | undefined> {
   if (!findings) return undefined;
   console.log(
     findings.length === 0
-      ? '\nChecked the drill and its backup: nothing is missing.'
+      ? `\n${ONLY_FOUND}`
       : '\nThe drill file was written. Checking it found these problems:',
   );
   for (const text of findings) console.log(audienceOf(process.stdout).show(text).replaceAll(/^/gm, '  '));

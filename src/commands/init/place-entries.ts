@@ -7,6 +7,7 @@ import { likelyEntry, nameInDrill } from '../../pipeline/locate/origins/missing-
 import type { PlaceWithoutEntry } from '../../pipeline/locate/origins/sort.ts';
 import { isPerTask } from '../../project/mounts/data.ts';
 import { isWithin } from '../../project/mounts/project.ts';
+import type { Candidate } from '../../pipeline/locate/search/candidates.ts';
 import type { Sources } from '../../pipeline/locate/search/sources.ts';
 import { BACK_UP_TARGET, ONLY_A_LINK } from '../../sources/links.ts';
 import type { Entry } from './drill-text.ts';
@@ -53,7 +54,9 @@ function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, ch
   const { fitting = [], others = [] } = sources.foldersFor?.(place) ?? {};
   const orProject = isOfProject ? ', or { project: <why> } if no service keeps data there' : '';
   const isSettings = isCommitted && fitting.length === 0;
-  const unknown = isSettings ? OF_PROJECT : `${whyUnknown(one, stack, sources)}${orProject}`;
+  const unknown = isSettings
+    ? OF_PROJECT
+    : `${whyUnknown(one, stack, sources, [...fitting, ...others])}${orProject}`;
   if (name.includes('TODO-')) return { name, value: { files: 'TODO-path' }, todo: unknown };
   const otherwise = Object.entries(WITHOUT_BACKUP).flatMap(([value, { note }]) =>
     value === 'project' && !isOfProject ? [] : { value, note },
@@ -119,6 +122,7 @@ function whyUnknown(
   { name, place, services: [user = ''] }: PlaceWithoutEntry,
   { volumes }: StackFacts,
   sources: Sources,
+  candidates: readonly Candidate[],
 ): string {
   const where = 'its path in the backup';
   const { missing } = sources;
@@ -126,6 +130,9 @@ function whyUnknown(
   if (link !== undefined) return `${where}: ${link} ${ONLY_A_LINK}. ${BACK_UP_TARGET.slice(0, -1)}`;
   if (name.includes('TODO-'))
     return `the directory that this variable names, and ${where}: ${place?.service.name ?? user} keeps data there`;
+  const namesake = candidates.find(({ value }) => posix.basename(value) === posix.basename(name));
+  if (namesake)
+    return `${where}: ${namesake.value} has the same name, but its path does not show that it has this data`;
   if (missing !== undefined) return `${where}: ${missing}`;
   if (place?.kind === 'anonymous')
     return `${where}: an anonymous volume gets a new name with each deployment`;

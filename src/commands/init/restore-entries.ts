@@ -11,6 +11,7 @@ import { isReplica } from '../../pipeline/locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../../pipeline/locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import { yamlLine } from '../../support/yaml.ts';
 import type { Choices, Topic } from './choices.ts';
 import { proposeEmbedded } from './embedded-entries.ts';
 import { isInPhysical, proposePhysical, proposeTool } from './tool-entries.ts';
@@ -63,7 +64,7 @@ export function proposeRestore(
     const copied = withoutEntry.find(({ place }) => place?.server === service);
     if (copied?.place && others.length === 0 && hasFilesOfServer(copied.place, sources))
       return proposePlace(copied, sources, choices);
-    const instead = sources.instead === undefined || others.length > 0 ? '' : `: ${sources.instead}`;
+    const why = whyNoDump(name, others, sources);
     const { value, todo } = choices.choose(
       {
         about: `restore.${name}.${database}`,
@@ -71,7 +72,7 @@ export function proposeRestore(
           ...(copied ? [{ value: 'files', note: 'a copy of its data directory, without a dump' }] : []),
           { value: 'empty', note: STAYS_EMPTY },
         ],
-        what: `path of the dump in the backup, with * for its date${instead}`,
+        what: `path of the dump in the backup, with * for its date${why === undefined ? '' : `: ${why}`}`,
         placeholder: 'TODO-dump',
         topic: copied?.place && hasFilesOfServer(copied.place, sources) ? LIVE_FILES : undefined,
       },
@@ -87,9 +88,11 @@ export function proposeRestore(
     // Agents and clients have the same image, and no data.
     if (!store || service.mounts.every(({ readOnly }) => readOnly)) return [];
     const backups = sources.backupsOf?.(service, store.findBackups);
-    const live = withoutEntry.flatMap(({ place }) =>
-      place && isFilledByTool(service, place) ? (sources.folderOf(place) ?? []) : [],
-    );
+    const copied = withoutEntry.flatMap((one) => {
+      const files = one.place && isFilledByTool(service, one.place) ? sources.folderOf(one.place) : undefined;
+      return files === undefined ? [] : { name: nameInDrill(one), files };
+    });
+    const live = copied.map(({ files }) => files);
     // Without a tested tool, a file of the running server may only look like a backup.
     const isLive = ({ value }: Candidate): boolean =>
       !store.tool?.(service) && [value, posix.dirname(value)].some((one) => live.includes(one));
@@ -97,7 +100,15 @@ export function proposeRestore(
     if (!hasOnlyLive) return { service, store, backups };
     return store.mayBeCopied || choices.answerTo(`restore.${service.name}.load`, LIVE_FILES) === 'files'
       ? []
-      : { service, store, backups: { fitting: [], others: backups?.others ?? [] }, topic: LIVE_FILES };
+      : {
+          service,
+          store,
+          backups: { fitting: [], others: backups?.others.filter((one) => !isLive(one)) ?? [] },
+          live: {
+            topic: LIVE_FILES,
+            lines: copied.map(({ name, files }) => yamlLine({ [name]: { files } })),
+          },
+        };
   });
   const rest = withoutEntry.filter(
     ({ place, mend }) =>
@@ -134,6 +145,15 @@ export function proposeRestore(
     if (entry && name !== undefined) entries.push({ ...entry, name });
   }
   return entries;
+}
+
+/** Says why `init` has not chosen a dump, although the backup has one or something in its place. */
+function whyNoDump(server: string, offered: readonly Candidate[], sources: Sources): string | undefined {
+  if (offered.length === 1)
+    return `the name of the only dump does not show that it is from ${server}, and not from another server`;
+  if (offered.length > 1) return `the names of the dumps do not show which one is from ${server}`;
+  const [other] = sources.dumpsFor ? sources.dumps : [];
+  return sources.instead ?? (other && `${other} is from another kind of database server`);
 }
 
 function hasFilesOfServer(place: KeptPlace, sources: Sources): boolean {

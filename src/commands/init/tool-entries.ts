@@ -15,17 +15,23 @@ type Proposed = Omit<Entry, 'name'>;
 interface FoundForTool {
   readonly store: DataStore;
   readonly backups: ReturnType<NonNullable<Sources['backupsOf']>> | undefined;
-  /** Set if the backup has only the server's own files. */
-  readonly topic?: Topic;
+  readonly live?: LiveFiles;
+}
+
+/** What the backup has if it has only the server's own files. */
+interface LiveFiles {
+  readonly topic: Topic;
+  /** The restore targets for them. */
+  readonly lines: readonly string[];
 }
 
 /** The files of a server that runs are no backup: its own tool writes one, and restores it. */
 export function proposeTool(
   service: ServiceFacts,
-  { store, backups, topic }: FoundForTool,
+  { store, backups, live }: FoundForTool,
   choices: Choices,
 ): Proposed {
-  const { value: load, todo } = chooseBackup(service, store.writtenBy, backups, choices, topic);
+  const { value: load, todo } = chooseBackup(service, store.writtenBy, backups, choices, live);
   const { into, number } = backups?.others.find(({ value }) => value === load) ?? {};
   const untried = store.tool?.(service)
     ? undefined
@@ -46,14 +52,14 @@ export const chooseBackup = (
   tool: string,
   backups: Candidates | undefined,
   choices: Choices,
-  topic?: Topic,
+  live?: LiveFiles,
 ): Choice =>
   choices.choose(
     {
       about: `restore.${name}.load`,
-      what: `path of the backup that ${tool} wrote`,
+      what: `path of the backup that ${tool} wrote${live ? `. To restore a copy of the live files of ${name} instead, replace this line with ${live.lines.map((line) => `\`${line}\``).join(' and ')}` : ''}`,
       placeholder: 'TODO-backup',
-      ...(topic && { topic, otherwise: topic.answers }),
+      ...(live && { topic: live.topic, otherwise: live.topic.answers }),
     },
     backups,
   );

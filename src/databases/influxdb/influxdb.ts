@@ -1,7 +1,7 @@
 // InfluxDB: each of its versions has other programs.
 import type { DataStore } from '../data-store.ts';
 import type { Described } from '../described.ts';
-import { called } from '../find-backups.ts';
+import { called, type FindBackups, foldersWith } from '../find-backups.ts';
 import type { Tool } from '../tool.ts';
 
 /** `latest` and `alpine` are version 2. */
@@ -17,11 +17,21 @@ const PORTABLE: Tool = {
   },
 };
 
+/** Its live files and their directories are called `influx…`, too, but only a backup has a `.manifest` or `.meta` file. */
+const findBackups: FindBackups = (files, services) => {
+  const archives = called(/influx[^/]*\.(?:tar|tgz|zip)$/i)(files, services);
+  const folders = foldersWith(files, /influx.*\.(?:manifest|meta)$/i);
+  return [
+    ...archives,
+    ...folders.filter(({ path }) => !archives.some((one) => `${path}/`.startsWith(`${one.path}/`))),
+  ];
+};
+
 export const INFLUXDB: DataStore = {
   name: 'InfluxDB',
   images: /^influxdb$/,
   data: /influxdb/,
-  findBackups: called(/influx[^/]*$/i),
+  findBackups,
   writtenBy: 'influxd backup -portable, or influx backup',
   tool: (service) => (versionOf(service) === '1' ? PORTABLE : undefined),
   manual: (service) => (versionOf(service) === '2' ? { with: 'influx restore --full "$BACKUP"' } : undefined),

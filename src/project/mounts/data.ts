@@ -23,7 +23,9 @@ const OF_HOST = [
   /^\/etc\/(?:localtime|timezone|hosts|hostname|machine-id|passwd|group|resolv\.conf|nsswitch\.conf|os-release)$/,
   /^\/etc\/(?:ssl$|ssl\/certs(?:\/|$))|^\/usr\/(?:bin|sbin|lib|share\/(?:zoneinfo|ca-certificates))(?:\/|$)/,
 ];
-export const isOfHost = (path: string): boolean => OF_HOST.some((pattern) => pattern.test(path));
+/** Docker keeps the slash at the end of `/var/lib/docker/`. */
+export const isOfHost = (path: string): boolean =>
+  OF_HOST.some((pattern) => pattern.test(path.replace(/(?<=.)\/+$/, '')));
 
 /** Whether Swarm fills in the name: `files-{{.Task.Slot}}` is another volume for each task. */
 export const isPerTask = (volume: string): boolean => volume.includes('{{');

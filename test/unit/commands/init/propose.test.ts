@@ -228,7 +228,7 @@ test('says what it needs for a data store with a tool of its own, and for a shar
   const { todos } = await proposeDrill(stack, { files: ['shop.yml'], envFile: undefined });
   expect(todos.map(({ where, what }) => `${where}: ${what}`)).toEqual([
     expect.stringContaining('from:'),
-    'restore.mongo: path of the backup that mongodump wrote',
+    'restore.mongo: path of the backup that mongodump wrote. To restore a copy of the live files of mongo instead, replace this line with `mdb: { files: /var/lib/docker/volumes/shop_mdb/_data }`',
     'restore.nfs: its path in the backup: it is on a share (nfs)',
     expect.stringContaining('expect:'),
   ]);
