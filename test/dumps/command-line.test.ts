@@ -1,5 +1,5 @@
 // `run <dump>` with dumps of real servers: whole ones are green, and truncated ones red.
-import { cp } from 'node:fs/promises';
+import { cp, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
@@ -42,6 +42,9 @@ beforeAll(async () => {
   await execa('python3', ['-c', SQLITE, join(project.path, 'notes.db')]);
   for (const name of TRUNCATED) await project.write(`cut-${name}`, await truncated(join(project.path, name)));
   await project.write('empty.dump', '');
+  // The other dumps are then newer, as when somebody tests last week's.
+  const lastWeek = new Date(Date.now() - 7 * 86_400_000);
+  await utimes(join(project.path, 'plain.sql'), lastWeek, lastWeek);
   const cut = TRUNCATED.map((name) => `cut-${name}`);
   ({ output } = await project.swarmDrill(
     'run',
@@ -57,6 +60,7 @@ test.for(Object.entries(WHOLE))('%s is recovered, without an application', async
   expect(outcome(report)).toMatch(/^recovered: .*no application was tested/);
   const created = reasonsOf(report).find(({ code }) => code === 'dump-roles-created');
   expect(((created?.params['roles'] ?? []) as string[]).toSorted()).toEqual(roles);
+  expect(JSON.stringify(report.checks)).not.toContain('another dump');
   expect(report.rerunCommand).toContain(` ${path} `);
 });
 

@@ -59,7 +59,8 @@ export async function writeDumpDrills(
     const name = nameOfDump(path, [...taken, ...dumps.map((one) => one.name)]);
     const file = join(base, `${name}.drill.yml`);
     await mkdir(base, { recursive: true });
-    await writeAtomically(file, `${yamlLine({ from })}\nrestore:\n  ${yamlLine({ db: entry })}\n`);
+    const fields = [{ from }, { restore: { db: entry } }, { unused: { '/*': 'not on the command line' } }];
+    await writeAtomically(file, fields.map((one) => `${yamlLine(one)}\n`).join(''));
     const flags = Object.entries({ '--image': image, '--key': key, '--passphrase-file': passphraseFile });
     dumps.push({
       name,

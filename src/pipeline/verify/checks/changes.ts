@@ -51,7 +51,8 @@ async function compareAll(
   { drillFile, reports, spare, mayDestroy, hidesFileNames }: CheckContext,
 ): Promise<ReadonlyMap<string, Observation>> {
   const { name: drill } = toDrillFile(drillFile);
-  const file = reports && contentsFile(reports, drill);
+  const read = restored.found.ordinaryRuns ?? reports;
+  const file = read && contentsFile(read, drill);
   const accept = (thing: string): string => acceptCommand(drill, thing, reports);
   const known = withoutOtherTops(file === undefined ? {} : await readContents(file), restored.found.stored);
   const accepted = await readAccepted(drillFile);
@@ -103,7 +104,7 @@ async function compareAll(
     const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
     added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
   }
-  if (file !== undefined) await rememberContents(file, added);
+  if (reports !== undefined) await rememberContents(contentsFile(reports, drill), added);
   return observations;
 }
 

@@ -13,15 +13,18 @@ type Database = NonNullable<Upgrade['migration']>['databases'][number];
 export function buildUpgrade({ stored }: Report) {
   if (!stored?.upgrade) return null;
   const { images, migration } = stored.upgrade;
-  const { seconds = null, databases = [] } = migration ?? {};
   return {
     images: images.map(({ service, from, to }) => `${service}: ${to} instead of ${from}`),
-    time:
-      seconds === null
-        ? 'not finished'
-        : `at most ${formatSeconds(seconds)}, from the start of the application until every service was up`,
-    databases: databases.map(describeDatabase),
+    time: describeTime(migration),
+    databases: (migration?.databases ?? []).map(describeDatabase),
   };
+}
+
+function describeTime(migration: Upgrade['migration']): string {
+  if (!migration) return 'not started';
+  return migration.seconds === null
+    ? 'not timed, because not every service and port came up'
+    : `at most ${formatSeconds(migration.seconds)}, from the start of the application until every service was up`;
 }
 
 function describeDatabase({ name, tables, uncounted }: Database) {
