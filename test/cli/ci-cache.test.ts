@@ -8,13 +8,14 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { renderTemplates } from '../../src/records/nights/ci/init.ts';
 import type { CiKind } from '../../src/records/nights/ci/kinds.ts';
+import { PLAN } from '../support/ci-plan.ts';
+import { ACTION, ACTION_PATH } from '../support/github-job.ts';
 import { needs } from '../support/needs.ts';
 
 /** `docker save` of an engine that dies when the file DIES exists, and `docker load`, which refuses what is not whole. */
 const DOCKER = `#!/bin/sh
 case "$*" in
-  *--quiet*) echo sha256:old ;;
-  *.ID*) echo sha256:new shop:1 ;;
+  *.ID*) echo sha256:old runner:1; if [ -e "$HOME/PULLED" ]; then echo sha256:new shop:1; fi ;;
   *Repository*) echo shop:1 ;;
   save*) echo begin; if [ -e "$HOME/DIES" ]; then echo 'no space left on device' >&2; exit 1; fi; echo end ;;
   load*) grep -q end ;;
@@ -37,17 +38,23 @@ async function run(kind: CiKind, script: string) {
   const output = join(home, 'output');
   await writeFile(output, '');
   const path = `${home}/bin:${process.env['PATH']}`;
-  const env = { PATH: path, HOME: home, RUNNER_TEMP: home, GITHUB_OUTPUT: output, IMAGES: images };
+  const env = {
+    PATH: path,
+    HOME: home,
+    RUNNER_TEMP: home,
+    GITHUB_OUTPUT: output,
+    IMAGES: images,
+    GITHUB_ACTION_PATH: ACTION_PATH,
+  };
   // A runner of GitLab sets `pipefail`, and one of GitHub does not.
   const flags = kind === 'github' ? ['-e'] : ['-eo', 'pipefail'];
   const { status } = spawnSync('bash', [...flags, '-c', script], { env, stdio: 'ignore' });
   return { status, output: await readFile(output, 'utf8') };
 }
 
-function ofGitHub(text: string): [string, string] {
-  const { jobs } = parse(text) as { jobs: { night: { steps: { name?: string; run?: string }[] } } };
+function ofGitHub(): [string, string] {
   const scriptOf = (start: string): string =>
-    jobs.night.steps.find(({ name }) => name?.startsWith(start))?.run ?? '';
+    ACTION.runs.steps.find(({ name }) => name?.startsWith(start))?.run ?? '';
   return [scriptOf('Load images'), scriptOf('Save images')];
 }
 
@@ -66,9 +73,10 @@ test.each(['github', 'gitlab'] as const)(
   'the jobs of %s keep no part of the images, and drop a damaged file',
   needs('zstd'),
   async (kind) => {
-    const [text = ''] = (await renderTemplates(kind, home)).values();
-    const [load, save] = kind === 'github' ? ofGitHub(text) : ofGitLab(text);
+    const [text = ''] = (await renderTemplates(kind, home, PLAN)).values();
+    const [load, save] = kind === 'github' ? ofGitHub() : ofGitLab(text);
     expect(await run(kind, load)).toEqual({ status: 0, output: '' });
+    await writeFile(join(home, 'PULLED'), '');
     await writeFile(join(home, 'DIES'), '');
     // GitHub keeps the file only if the step says so, GitLab if it is there.
     const { output } = await run(kind, save);

@@ -1,6 +1,6 @@
 // The templates of `ci init`, checked with the programs that will read them.
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -11,13 +11,28 @@ import { renderTemplates, writeTemplates } from '../../src/records/nights/ci/ini
 import { CI_KINDS, type CiKind } from '../../src/records/nights/ci/kinds.ts';
 import { MAIN, ROOT } from '../support/program.ts';
 import { runTool, toolOrUnproven } from '../support/tools.ts';
-import { lintWorkflow } from '../support/actionlint.ts';
+import { PLAN } from '../support/ci-plan.ts';
 
 let project: string;
 beforeEach(async () => {
   project = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
 });
 afterEach(() => rm(project, { recursive: true }));
+
+/** Writes a drill of a dump with this tag. */
+async function addDrill(tag: string): Promise<void> {
+  await mkdir(join(project, 'drills'), { recursive: true });
+  await write(
+    'shop.yml',
+    "services: { db: { image: 'postgres:17', volumes: ['data:/var/lib/postgresql/data'] } }\nvolumes: { data: {} }\n",
+  );
+  const fields =
+    'stack: { shop: ../shop.yml }\nfrom: { directory: ../dumps }\nrestore: { db: { postgres: shop.sql } }';
+  await write(
+    `drills/${tag}.drill.yml`,
+    `${fields}\nexpect: [{ sql: select count(*) from orders, at-least: 1 }]\ntags: [${tag}]\n`,
+  );
+}
 
 async function init(...args: string[]) {
   const { exitCode, stdout, stderr } = await execa(process.execPath, [MAIN, 'ci', 'init', ...args], {
@@ -27,11 +42,50 @@ async function init(...args: string[]) {
   return { exitCode, stdout, stderr };
 }
 /** The same, without a process. */
-const prepare = (kind: CiKind) => writeTemplates(kind, project, { force: false });
+const prepare = (kind: CiKind) => writeTemplates(kind, project, { force: false, plan: PLAN });
 const read = (path: string): Promise<string> => readFile(join(project, path), 'utf8');
 const write = (path: string, text: string): Promise<void> => writeFile(join(project, path), text);
 
+describe('the schedules of ci init', () => {
+  test.each(CI_KINDS)('are refused for %s in a project without drills', async (kind) => {
+    const { exitCode, stderr } = await init(kind);
+    expect(exitCode).toBe(64);
+    expect(stderr).toContain('found no drill to schedule, so the job would test nothing');
+    expect(await readdir(project)).toEqual([]);
+  });
+
+  test.each([
+    ['gitlab', '.gitlab/swarm-drill.yml'],
+    ['jenkins', 'Jenkinsfile.swarm-drill'],
+    ['systemd', 'ci/systemd/swarm-drill@.service'],
+    ['cron', 'ci/cron/swarm-drill-night.sh'],
+  ])('of %s include the smoke drills only while there is no nightly one', async (kind, file) => {
+    const scheduled = async () => /run .*--(?:ledger-branch|reports)/.exec(await read(file))?.[0];
+    await addDrill('smoke');
+    expect((await init(kind)).stdout).toContain('the nightly job runs the drills with the tag smoke');
+    expect(await scheduled()).toContain(' --tag smoke ');
+    expect(await read('evidence.yml')).toContain('{ tag: smoke, every: 26h }');
+    await addDrill('nightly');
+    expect((await init(kind, '--force')).stdout).toContain('{ tag: smoke, every: 26h } to nightly');
+    expect(await scheduled()).not.toMatch(/smoke|--pass-with-no-drills/);
+  });
+
+  test('leave out a tag that no drill has', async () => {
+    await addDrill('weekly');
+    expect((await init('cron')).stdout).toContain('No drill has the tag nightly, so it has no schedule.');
+    expect((await read('ci/cron/swarm-drill.crontab')).match(/^\d.*/gm)).toEqual([
+      `47 3 * * 0 ${project}/ci/cron/swarm-drill-night.sh weekly`,
+    ]);
+    expect((await init('systemd')).stdout).toContain('enable --now swarm-drill-weekly.timer\n');
+    expect((await init('gitlab')).stdout.match(/SWARM_DRILL_TAG=\w+/g)).toEqual(['SWARM_DRILL_TAG=weekly']);
+    await init('jenkins');
+    expect(await read('Jenkinsfile.swarm-drill')).toContain("H 1 * * 0'");
+  });
+});
+
 describe('swarm-drill ci init', () => {
+  beforeEach(() => addDrill('nightly'));
+
   test('writes the files of one kind, and says what to do next', async () => {
     const { exitCode, stdout } = await init('cron');
     expect(exitCode).toBe(0);
@@ -92,80 +146,12 @@ describe('swarm-drill ci init', () => {
   });
 
   test.each(CI_KINDS)('fills in every place of %s', async (kind) => {
-    const texts = [...(await renderTemplates(kind, project)).values()];
+    const texts = [...(await renderTemplates(kind, project, PLAN)).values()];
     expect(texts).not.toHaveLength(0);
-    for (const text of texts) expect(text).not.toMatch(/@[A-Z]{3,}@/);
-    expect(texts.join('\n')).toContain('src/cli/start.mjs run');
-  });
-});
-
-describe('the workflow of GitHub', () => {
-  const PATH = '.github/workflows/swarm-drill.yml';
-
-  test('passes actionlint, which finds a mistake in it', async (context) => {
-    await prepare('github');
-    const text = await read(PATH);
-    expect(lintWorkflow(context, text)).toEqual([]);
-    expect(
-      lintWorkflow(context, text.replace('steps.week.outputs.key', 'steps.wek.outputs.key')),
-    ).toMatchObject([{ message: expect.stringContaining('property "wek" is not defined') as string }]);
-    expect(lintWorkflow(context, text.replace("'17 1 * * *'", "'17 25 * * *'"))).not.toHaveLength(0);
-  });
-
-  test('gives the key and the right to write only to jobs that no pull request starts, and pins every action', async () => {
-    await prepare('github');
-    const text = await read(PATH);
-    const { jobs, permissions } = parse(text) as {
-      permissions: object;
-      jobs: Record<string, { permissions: Record<string, string>; if: string; steps: { uses?: string }[] }>;
-    };
-    expect(permissions).toEqual({ contents: 'read' });
-    expect(jobs['smoke']?.permissions['contents']).toBe('read');
-    expect(JSON.stringify(jobs['smoke'])).not.toContain('secrets.');
-    // What is not named is none: comments need two more.
-    const write = 'write';
-    expect(jobs['night']?.permissions).toEqual({ contents: write, issues: write, 'pull-requests': write });
-    expect(jobs['night']?.if).not.toContain('pull_request');
-    const uses = Object.values(jobs).flatMap(({ steps }) => steps.flatMap((step) => step.uses ?? []));
-    expect(uses.length).toBeGreaterThan(5);
-    for (const action of uses) expect(action).toMatch(/^actions\/[\w/-]+@[0-9a-f]{40}$/);
-  });
-
-  test('runs each night, and finds images that a night of the same week has kept', async () => {
-    await prepare('github');
-    const { jobs, on } = parse(await read(PATH)) as {
-      on: Record<string, unknown>;
-      jobs: Record<string, { concurrency?: object; if: string; steps: { id?: string; run?: string }[] }>;
-    };
-    // GitHub cancels what waits in a group when the next one comes, and removes a cache that no one used for a week.
-    expect(jobs['night']).not.toHaveProperty('concurrency');
-    const key = jobs['night']?.steps.find(({ id }) => id === 'week')?.run ?? '';
-    const keyOf = async (TAG: string) => {
-      const env = { ...process.env, TAG, GITHUB_OUTPUT: join(project, TAG) };
-      execFileSync('sh', ['-c', key.replace(/\$\{\{.*?\}\}/g, 'X64')], { env });
-      return read(TAG);
-    };
-    const weekly = await keyOf('weekly');
-    expect(weekly).toMatch(/^key=.*-\d{4}-\d\d\n$/);
-    expect(await keyOf('nightly')).toBe(weekly);
-    // The default branch may be called master.
-    expect(on['push']).toBeNull();
-    expect(jobs['smoke']?.if).toContain('github.event.repository.default_branch');
-  });
-
-  test('has scripts that shellcheck accepts', async (context) => {
-    await prepare('github');
-    const { jobs } = parse(await read(PATH)) as { jobs: Record<string, { steps: { run?: string }[] }> };
-    const scripts = Object.values(jobs).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
-    expect(scripts.length).toBeGreaterThan(4);
-    const files = scripts.map((_, index) => `${index}.sh`);
-    for (const [index, script] of scripts.entries())
-      // Values that GitHub fills in before bash sees them.
-      await write(`${index}.sh`, `#!/bin/bash\nset -e\n${script.replaceAll(/\$\{\{.*?\}\}/g, 'value')}\n`);
-    expect(toolOrUnproven(context, 'shellcheck', files, { cwd: project })).toEqual({
-      exitCode: 0,
-      output: '',
-    });
+    for (const text of texts) expect(text).not.toMatch(/@[A-Z_]{3,}@/);
+    expect(texts.join('\n')).toContain(
+      kind === 'github' ? '/entry/github-action\n' : 'src/cli/start.mjs run',
+    );
   });
 });
 
@@ -330,6 +316,7 @@ describe('the units of systemd', () => {
   });
 
   test('are installed by the steps that `ci init` names, also without a signing key and without Docker', async () => {
+    await addDrill('nightly');
     const { stdout } = await init('systemd');
     await rm(join(project, 'ci/systemd/swarm-drill@.service.d'), { recursive: true });
     const steps = [...stdout.matchAll(/(?:Copy the units|Without Docker): (.*)/g)].map(([, step]) => step);

@@ -48,8 +48,9 @@ test('ci init writes jobs that install the packages of the project and run the p
   expect(stderr).toBe('');
   expect(stdout).toContain('`npx swarm-drill keys init`');
   const workflow = await readFile(join(project.home, '.github/workflows/swarm-drill.yml'), 'utf8');
-  expect(workflow).toContain('- run: test -f node_modules/.package-lock.json || npm ci\n');
-  expect(workflow).toContain(' npx swarm-drill run --tag smoke --pass-with-no-drills\n');
+  const action = './node_modules/swarm-drill/entry/github-action';
+  expect(workflow).toContain(`- run: npm ci\n      - uses: ${action}\n`);
+  expect((await project.run('ls', action)).stdout).toBe('action.yml\ndrill.sh\nimages.sh');
   expect(workflow).not.toContain('start.mjs');
 });
 

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { CI, type CiKind } from '../../src/records/nights/ci/kinds.ts';
 import { MAIN } from '../support/program.ts';
+import { callOf, checkOut, drillStepOf, type Workflow } from '../support/github-job.ts';
 import { lintWorkflow } from '../support/actionlint.ts';
 
 const DRILL = `stack: { shop: ../shop.yml }
@@ -58,6 +59,11 @@ async function inClone(shell: string, script: string, env: Readonly<Record<strin
   const home = join(directory, 'home');
   const variables = { PATH: process.env['PATH'], HOME: home, ...env };
   execFileSync(shell, ['-euc', script], { cwd: clone, env: variables, stdio: 'ignore' });
+  return readPrivate(clone, home);
+}
+
+/** Returns a reader of files that only their owner may read. */
+function readPrivate(clone: string, home: string) {
   return async (name: string) => {
     const path = name.replace(/^~/, home);
     expect((await stat(join(clone, path)).catch(() => stat(path))).mode & 0o777).toBe(0o600);
@@ -72,38 +78,34 @@ test('a night on GitHub with a backup passes actionlint', async (context) => {
 
 test('a night on GitHub has the program and the files that open the backup', async () => {
   const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
-  type Steps = {
-    readonly name?: string;
-    readonly run?: string;
-    readonly env?: Readonly<Record<string, string>>;
-  }[];
-  const { jobs } = parse(text) as { jobs: Record<'night' | 'smoke', { steps: Steps }> };
-  const { steps } = jobs.night;
-  expect(steps.find(({ name }) => name?.startsWith('Install'))?.run).toMatch(/apt-get install .* restic /);
-  expect(steps.find(({ name }) => name === 'Drill')?.env).toMatchObject({
-    OTHER_TOKEN: '${{ secrets.OTHER_TOKEN }}',
-  });
-  const writing = steps.find(({ name }) => name?.startsWith('Write'));
-  const secrets = Object.keys(writing?.env ?? {});
+  const { jobs } = parse(text) as Workflow;
+  const call = callOf(jobs.night);
+  expect(call.with?.['packages']).toContain('restic');
+  const { OTHER_TOKEN: token, ...files } = call.env ?? {};
+  expect(token).toBe('${{ secrets.OTHER_TOKEN }}');
+  const secrets = Object.keys(files);
   // What is committed needs no secret.
   expect(secrets).toHaveLength(4);
   for (const name of secrets) expect(next).toContain(`secret ${name}.`);
   expect(next).toContain(
     'Store ops/backup.env as the GitHub Actions secret SWARM_DRILL_FILE_OPS_BACKUP_ENV.',
   );
-  const read = await inClone('bash', writing?.run ?? '', {
-    ...Object.fromEntries(secrets.map((name) => [name, ''])),
+  const step = drillStepOf(jobs.night, {
     // GitHub has no line break at the end of a secret.
     SWARM_DRILL_FILE_OPS_BACKUP_ENV: 'RESTIC_PASSWORD=example',
     SWARM_DRILL_FILE_OPS_THE_TOKEN: 'without a line break',
     SWARM_DRILL_SSH_KEY: 'a key',
   });
+  const runner = await checkOut(project, join(directory, 'runner'));
+  const home = join(directory, 'home');
+  // The files are written before the run, which a wrong tag ends before it would read the backup.
+  const { exitCode, output } = await runner.run(step, {}, { HOME: home, INPUT_TAGS: 'none' });
+  expect(exitCode, output).toBe(64);
+  const read = readPrivate(runner.workspace, home);
   expect(await read('ops/backup.env')).toBe('RESTIC_PASSWORD=example\n');
   expect(await read('ops/the token')).toBe('without a line break');
   expect(await read('~/.ssh/id_ed25519')).toBe('a key\n');
   await expect(read('~/.ssh/known_hosts')).rejects.toThrow('ENOENT');
-  // It runs code that no one has reviewed.
-  expect(JSON.stringify(jobs.smoke)).not.toContain('secrets.');
 });
 
 test('a night on GitLab has the program and the files that open the backup', async () => {
@@ -173,26 +175,22 @@ test('a pull request that runs no drill gets a warning, from ci init and in the 
   const jobs = parse(text) as Record<string, { script: string[] }>;
   const last = jobs['swarm-drill-smoke']?.script.at(-1) ?? '';
   const { exitCode } = await execa('sh', ['-c', last], { cwd: project, reject: false });
-  expect(jobs['.swarm-drill']).toMatchObject({ allow_failure: { exit_codes: [exitCode] } });
+  expect(jobs['swarm-drill-smoke']).toMatchObject({ allow_failure: { exit_codes: [exitCode] } });
 });
 
-test('a pull request on GitHub runs a backup job drill, with its tool, cached images and a summary', async () => {
+test('a pull request on GitHub runs a backup job drill, with its tool and a summary', async () => {
   await write('drills/shop.drill.yml', `${DRILL}backup: { in: db, command: /backup.sh }\n`);
   const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
   expect(next).toContain('CI runs the drills that have the tag `smoke` (currently shop).');
   expect(next).toMatch(/Pull requests get no secrets, but the drills with the tag smoke read .*OTHER_TOKEN/);
-  const { jobs } = parse(text) as { jobs: { smoke: object } };
-  expect(JSON.stringify(jobs.smoke)).toMatch(/setup-node.*docker load.* restic .*--tag smoke.*docker save/);
-  expect(text).not.toContain('MySQL');
+  const { jobs } = parse(text) as Workflow;
+  expect(callOf(jobs.smoke).with).toMatchObject({
+    tags: 'smoke',
+    packages: expect.stringContaining('restic') as string,
+  });
   expect(parse(await readFile(join(project, 'evidence.yml'), 'utf8'))).toMatchObject({
     notify: [{ kind: 'github-summary' }],
   });
-});
-
-test('both jobs on GitHub unload the AppArmor profile in a project with MySQL', async () => {
-  await write('shop.yml', SHOP.replace('services: {', "services: { wiki: { image: 'mysql:9' },"));
-  const { text } = await init('github', '.github/workflows/swarm-drill.yml');
-  expect(text.match(/apparmor_parser .* true$/gm)).toHaveLength(2);
 });
 
 test('says which files and stores no hosted job can reach', async () => {

@@ -13,9 +13,9 @@ import {
   PROJECT,
   projectFile,
 } from '../../support/project.ts';
-import { findJobNeeds } from '../../records/nights/ci/job-needs.ts';
+import { planJobs } from '../../records/nights/ci/job-plan.ts';
 import { stepsForBackups } from '../../records/nights/ci/steps-for-backups.ts';
-import { stepsForPullRequests } from '../../records/nights/ci/steps-for-pull-requests.ts';
+import { stepsForTags } from '../../records/nights/ci/steps-for-tags.ts';
 import { findDrills } from '../../runner/select/drill-files.ts';
 import { detectKinds, proposeRules, writeTemplates } from '../../records/nights/ci/init.ts';
 import { CI, CI_KINDS, type CiKind } from '../../records/nights/ci/kinds.ts';
@@ -37,23 +37,21 @@ ciSubcommand
   .addHelpText('after', examples)
   .action(async (named: CiKind | undefined, { force = false }: { force?: boolean }) => {
     const kind = named ?? onlyKind(FILES);
-    const drills = await readDrills();
-    const needs = await findJobNeeds(drills, FILES);
-    for (const path of await writeTemplates(kind, FILES, { force, needs }))
+    const plan = await planJobs(await readDrills(), FILES);
+    for (const path of await writeTemplates(kind, FILES, { force, plan }))
       console.log(`wrote ${projectFile(path)}`);
-    const rules = await proposeRules(FILES, kind);
+    const rules = await proposeRules(FILES, kind, plan);
     if (rules.written) console.log(`wrote ${projectFile(rules.written)}`);
     const missing = CI[kind].inCheckout && explainMissing();
     if (missing) console.error(missing);
-    const [first = '', ...next] = CI[kind].next;
-    const forPullRequests = CI[kind].inCheckout ? await stepsForPullRequests(drills, FILES) : [];
-    const all = [first, ...forPullRequests, ...stepsForBackups(kind, needs), ...next, ...rules.steps];
+    const [first = '', ...next] = CI[kind].next(plan.schedules);
+    const all = [first, ...stepsForTags(kind, plan), ...stepsForBackups(kind, plan), ...next, ...rules.steps];
     const steps = all.map((step, index) => `${index + 1}. ${step}`);
     const more = 'docs/guides/4-every-night.md explains the secrets, the notifications and the ledger.';
     console.log(asReachedHere(['', 'Next:', ...steps, '', more].join('\n')));
   });
 
-/** The jobs have what these drills need. A project may have none yet. */
+/** The jobs have what these drills need. */
 async function readDrills(): Promise<Drill[]> {
   if (PROJECT !== FILES || listDrillFiles(PROJECT).length === 0) return [];
   const drills = await findDrills([]);

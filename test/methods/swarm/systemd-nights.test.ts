@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { renderTemplates } from '../../../src/records/nights/ci/init.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
+import { PLAN } from '../../support/ci-plan.ts';
 import { ROOT } from '../../support/program.ts';
 import { type Machine, openMachine } from '../../support/swarm-backup-machine.ts';
 
@@ -24,7 +25,7 @@ beforeAll(async () => {
     '/opt/drills/single-manager.drill.ts',
     await readFile(join(ROOT, 'drills/single-manager.drill.ts'), 'utf8'),
   );
-  for (const [path, text] of await renderTemplates('systemd', '/opt')) {
+  for (const [path, text] of await renderTemplates('systemd', '/opt', PLAN)) {
     const unit = path.replace(/^ci\/systemd\//, '');
     const adapted = text
       .replace(/^ExecStart=\/usr\/bin\/env node \S+ (.*)$/m, `ExecStart=${PROGRAM} $1 --no-check`)

@@ -1,14 +1,15 @@
 // Writes the templates of a CI system or scheduler into a project.
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { usage } from '../../../support/errors.ts';
 import { decodeText } from '../../../support/read-text.ts';
 import { asReachedHere, isStartedByPath, PACKAGE, programFrom } from '../../../support/project.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
-import { type JobNeeds, secretsOf } from './job-needs.ts';
+import { type JobPlan, NIGHTLY } from './job-plan.ts';
 import { CI, CI_KINDS, type CiKind } from './kinds.ts';
+import { type Lines, linesFor, once, type Places, placesFor } from './template-values.ts';
 
 const TEMPLATES = join(import.meta.dirname, 'templates');
 
@@ -16,19 +17,18 @@ const TEMPLATES = join(import.meta.dirname, 'templates');
 export const detectKinds = (directory: string): CiKind[] =>
   CI_KINDS.filter((kind) => CI[kind].sign && existsSync(join(directory, CI[kind].sign)));
 
-/**
- * Returns the files of a kind as they are written into the project in `directory`: path and text.
- * @param needs of the drills. Default: none
- */
+/** Returns the files of a kind as they are written into the project in `directory`: path and text. */
 export async function renderTemplates(
   kind: CiKind,
   directory: string,
-  needs?: JobNeeds,
+  plan: JobPlan,
 ): Promise<ReadonlyMap<string, string>> {
   const command = commandOf(kind, directory);
   // Where the Node.js of this machine is, for schedulers that do not know the PATH of a person.
   const node = dirname(process.execPath);
-  const places: Readonly<Record<string, string>> = {
+  const places: Places = {
+    ...placesFor(plan),
+    ACTION: `./${join(isStartedByPath ? relative(directory, PACKAGE) : 'node_modules/swarm-drill', 'entry/github-action')}`,
     COMMAND: command,
     DIRECTORY: commandLine([directory]),
     NODE: commandLine([node]),
@@ -44,43 +44,30 @@ export async function renderTemplates(
       .map((path) => `"${escapeForUnit(path).replaceAll(':', String.raw`\:`)}"`)
       .join(' '),
   };
+  // A clone installs its dependencies itself.
+  const lines = { ...linesFor(kind, plan), PACKAGE: once(!isStartedByPath) };
   const files = Object.entries(CI[kind].files).map(async ([template, path]) => {
     const text = await readFile(join(TEMPLATES, template), 'utf8');
     const reached = isStartedByPath ? text : asReachedHere(text);
-    return [path, fill(repeatLines(reached, linesFor(kind, needs)), places)] as const;
+    return [path, fill(repeatLines(chooseBlocks(reached, lines), lines), places)] as const;
   });
   return new Map(await Promise.all(files));
 }
-
-type Places = Readonly<Record<string, string>>;
 
 const fill = (text: string, places: Places): string =>
   text.replaceAll(/@([A-Z_]{3,})@/g, (all, name: string) => places[name] ?? all);
 
 /** A line of a template that ends with a comment such as `# @EACH_FILE@` is there once for each of these, or not at all. */
-const repeatLines = (text: string, lines: Readonly<Record<string, readonly Places[]>>): string =>
+const repeatLines = (text: string, lines: Lines): string =>
   text.replaceAll(/^(.*) (?:#|\/\/) @([A-Z_]+)@\n/gm, (_all, line: string, name: string) =>
     (lines[name] ?? []).map((places) => `${fill(line, places)}\n`).join(''),
   );
 
-function linesFor(kind: CiKind, needs?: JobNeeds): Readonly<Record<string, readonly Places[]>> {
-  const once = (isNeeded: boolean, places: Places = {}): readonly Places[] => (isNeeded ? [places] : []);
-  const packages = needs?.packages ?? [];
-  const files = needs ? secretsOf(kind, needs) : [];
-  return {
-    // A clone installs its dependencies itself.
-    PACKAGE: once(!isStartedByPath),
-    PACKAGES: once(packages.length > 0, { PACKAGES: packages.join(' ') }),
-    MYSQLD: once(needs?.mayRunMysqld === true),
-    FILES: once(files.length > 0),
-    EACH_FILE: files.map(({ name, path, isText }) => ({
-      NAME: name,
-      PATH: path,
-      END: isText ? String.raw` '\n'` : '',
-    })),
-    EACH_VARIABLE: (needs?.variables ?? []).map((name) => ({ NAME: name })),
-  };
-}
+/** The lines between `# @IF_SMOKE@` and `# @END@` are there if a line with `# @SMOKE@` would be. */
+const chooseBlocks = (text: string, lines: Lines): string =>
+  text.replaceAll(/^ *# @IF_([A-Z_]+)@\n([^]*?)^ *# @END@\n/gm, (_all, name: string, block: string) =>
+    lines[name]?.length ? block : '',
+  );
 
 /** systemd fills in names that follow a percent sign. */
 const escapeForUnit = (text: string): string => text.replaceAll('%', '%%');
@@ -89,10 +76,18 @@ const escapeForUnit = (text: string): string => text.replaceAll('%', '%%');
 const commandOf = (kind: CiKind, directory: string): string =>
   isStartedByPath || CI[kind].inCheckout ? programFrom(directory) : 'node_modules/.bin/swarm-drill';
 
-const RULES = `# What people state about the drills: docs/reference/evidence.md explains all fields.
+const SMOKE_RULE = '{ tag: smoke, every: 26h }';
+
+function frequenciesFor({ schedules, schedulesSmoke }: JobPlan): string {
+  const nightly = schedulesSmoke ? SMOKE_RULE : '{ tag: nightly, every: 26h }';
+  return schedules.map((one) => `  - ${one === NIGHTLY ? nightly : '{ tag: weekly, every: 8d }'}`).join('\n');
+}
+
+const rulesFor = (
+  plan: JobPlan,
+): string => `# What people state about the drills: docs/reference/evidence.md explains all fields.
 frequency: # \`swarm-drill status\` and \`swarm-drill verify\` say when a drill has not recovered for longer
-  - { tag: nightly, every: 26h }
-  # - { tag: weekly, every: 8d }
+${frequenciesFor(plan)}
 # A machine that is off sends no mail. A service such as healthchecks.io alerts you when a night's ping is missing.
 # notify:
 #   - { kind: ping, url-env: SWARM_DRILL_PING_URL }
@@ -108,7 +103,7 @@ interface ProposedRules {
 }
 
 /** Writes evidence.yml for these schedules if there is none. */
-export async function proposeRules(directory: string, kind: CiKind): Promise<ProposedRules> {
+export async function proposeRules(directory: string, kind: CiKind, plan: JobPlan): Promise<ProposedRules> {
   const name = 'evidence.yml';
   const file = join(directory, name);
   const ping =
@@ -119,15 +114,21 @@ export async function proposeRules(directory: string, kind: CiKind): Promise<Pro
     const lacksSummary = kind === 'github' && !text.includes('github-summary');
     const steps = [
       `In evidence.yml, ${hasRules ? '' : 'set how often drills must pass (`frequency:`), and '}${ping}`,
+      ...(text.includes(SMOKE_RULE) && !plan.schedulesSmoke
+        ? [
+            `In evidence.yml, change the tag in ${SMOKE_RULE} to nightly, because the scheduled runs no longer include the smoke drills.`,
+          ]
+        : []),
       ...(lacksSummary
         ? [`To see results on the job's summary page, add ${SUMMARY} to \`notify:\` in evidence.yml.`]
         : []),
     ];
     return { steps };
   }
+  const rules = rulesFor(plan);
   await writeAtomically(
     file,
-    kind === 'github' ? RULES.replace('# notify:\n#  ', `notify:\n  - ${SUMMARY}\n  #`) : RULES,
+    kind === 'github' ? rules.replace('# notify:\n#  ', `notify:\n  - ${SUMMARY}\n  #`) : rules,
   );
   return {
     written: name,
@@ -143,9 +144,9 @@ export async function proposeRules(directory: string, kind: CiKind): Promise<Pro
 export async function writeTemplates(
   kind: CiKind,
   directory: string,
-  { force, needs }: { readonly force: boolean; readonly needs?: JobNeeds | undefined },
+  { force, plan }: { readonly force: boolean; readonly plan: JobPlan },
 ): Promise<string[]> {
-  const files = await renderTemplates(kind, directory, needs);
+  const files = await renderTemplates(kind, directory, plan);
   for (const [path, text] of files) {
     const present = await readFile(join(directory, path), 'utf8').catch(() => text);
     if (present !== text && !force)

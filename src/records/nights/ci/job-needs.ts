@@ -26,8 +26,6 @@ export interface JobNeeds extends Omit<MachineNeeds, 'files'> {
   readonly uncommitted: readonly string[];
   /** Files outside of the project, where a job has nothing. */
   readonly outside: readonly string[];
-  /** Whether a drill may start /usr/sbin/mysqld, which AppArmor confines on GitHub's runners. */
-  readonly mayRunMysqld: boolean;
 }
 
 /** @param directory of the project */
@@ -57,16 +55,8 @@ export async function findJobNeeds(drills: readonly Drill[], directory: string):
     }),
     uncommitted: await findNotIgnored(inside, directory),
     outside: every('files').filter(isOutside),
-    mayRunMysqld: drills.some(mayRunMysqld),
   };
 }
-
-/** The drill's text names the kind of a dump even if the server's image has a custom name. */
-const mayRunMysqld = ({ file, plan: { images = [] } }: Drill): boolean =>
-  [
-    ...images.map((image) => ('role' in image ? image.role : image.name)),
-    existsSync(file) ? readFileSync(file, 'utf8') : '',
-  ].some((text) => /mysql|mariadb|percona/i.test(text));
 
 /** GitHub allows capital letters, digits and `_` in the names of secrets. */
 const nameOf = (file: string): string =>

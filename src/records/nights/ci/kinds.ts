@@ -4,6 +4,12 @@ import { isStartedByPath, FILES, programFrom } from '../../../support/project.ts
 export const CI_KINDS = ['github', 'gitlab', 'jenkins', 'systemd', 'cron'] as const;
 export type CiKind = (typeof CI_KINDS)[number];
 
+export interface Schedule {
+  /** Names the schedule, too. */
+  readonly tag: 'nightly' | 'weekly';
+  readonly cron: string;
+}
+
 interface CiTemplates {
   /** Name of the template, and where it is written, relative to the project. */
   readonly files: Readonly<Record<string, string>>;
@@ -12,7 +18,7 @@ interface CiTemplates {
   /** Its jobs have only a checkout of the project. */
   readonly inCheckout?: true;
   /** What to do next, one step per entry. */
-  readonly next: readonly string[];
+  readonly next: (schedules: readonly Schedule[]) => readonly string[];
 }
 
 const SIGNING = '`swarm-drill keys init` creates a signing key. Without a key, runs are unsigned.';
@@ -31,20 +37,23 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     files: { 'github.yml': '.github/workflows/swarm-drill.yml' },
     sign: '.github',
     inCheckout: true,
-    next: [
+    next: () => [
       'Commit the workflow and evidence.yml. Scheduled jobs start once the workflow is on the default branch.',
       `Store the private signing key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
-      `${NOTIFY} If a notification needs a secret, such as a webhook URL, pass the secret in \`env:\` of the workflow step "Drill".`,
+      `${NOTIFY} Then run \`swarm-drill ci init github --force\`, so that the workflow passes on their secrets and has the permissions that they need.`,
     ],
   },
   gitlab: {
     files: { 'gitlab.yml': '.gitlab/swarm-drill.yml' },
     sign: '.gitlab-ci.yml',
     inCheckout: true,
-    next: [
+    next: (schedules) => [
       'Add `include: [{ local: .gitlab/swarm-drill.yml }]` to .gitlab-ci.yml. Commit these two files and evidence.yml.',
-      'Create two pipeline schedules: one at `17 1 * * *` with the variable SWARM_DRILL_TAG=nightly, and one at `47 3 * * 0` with SWARM_DRILL_TAG=weekly.',
+      ...schedules.map(
+        ({ tag, cron }) =>
+          `Create a pipeline schedule at \`${cron}\` with the variable SWARM_DRILL_TAG=${tag}.`,
+      ),
       `Store the private signing key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
       'Store a project access token with write_repository as the protected, masked variable SWARM_DRILL_LEDGER_TOKEN.',
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
@@ -55,7 +64,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     files: { Jenkinsfile: 'Jenkinsfile.swarm-drill' },
     sign: 'Jenkinsfile',
     inCheckout: true,
-    next: [
+    next: () => [
       'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill. After you have finished the steps below, run the job once to activate its schedule.',
       'Set up a Jenkins agent with the label swarm-drill, on a disposable machine that is used only for drills. The agent needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
       'For pull requests, add a multibranch pipeline that uses the same script path and discovers only pull requests. Also add an agent with the label swarm-drill-smoke and the writable directory /var/cache/swarm-drill.',
@@ -71,15 +80,20 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       'signing-key.conf': 'ci/systemd/swarm-drill@.service.d/signing-key.conf',
       'embedded-lab.conf': 'ci/systemd/embedded-lab.conf',
     },
-    next: [
+    next: (schedules) => [
       'Create the account: useradd --system --home-dir /var/lib/swarm-drill --groups docker swarm-drill',
       `Install the dependencies as root once, since the service can’t write there: ${INSTALL}`,
       'Copy the private signing key to /etc/swarm-drill/signing-key.pem (owner root, mode 600), or remove swarm-drill@.service.d. ' +
         SIGNING,
       'Copy the units: cp -r ci/systemd/swarm-drill* /etc/systemd/system/',
       'Without Docker: install -D -m 644 -t /etc/systemd/system/swarm-drill@.service.d/ ci/systemd/embedded-lab.conf',
-      'Start the timers: systemctl daemon-reload && systemctl enable --now swarm-drill-nightly.timer swarm-drill-weekly.timer',
-      'Start a nightly run now: systemctl start --wait swarm-drill@nightly; see its log with journalctl -u swarm-drill@nightly',
+      `Start the timers: systemctl daemon-reload && systemctl enable --now ${schedules.map(({ tag }) => `swarm-drill-${tag}.timer`).join(' ')}`,
+      ...schedules
+        .slice(0, 1)
+        .map(
+          ({ tag }) =>
+            `Start a ${tag} run now: systemctl start --wait swarm-drill@${tag}; see its log with journalctl -u swarm-drill@${tag}`,
+        ),
       REPORTS,
       NOTIFY,
       secretsFile('root'),
@@ -90,7 +104,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       'swarm-drill.crontab': 'ci/cron/swarm-drill.crontab',
       'swarm-drill-night.sh': 'ci/cron/swarm-drill-night.sh',
     },
-    next: [
+    next: () => [
       'Create an account that may use Docker: useradd --system --home-dir /var/lib/swarm-drill --groups docker swarm-drill',
       'Create the directories /var/lib/swarm-drill and /var/cache/swarm-drill, owned by the user swarm-drill.',
       `Copy the private signing key to /etc/swarm-drill/signing-key.pem (owner swarm-drill, mode 600). ${SIGNING}`,

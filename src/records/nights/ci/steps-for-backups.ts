@@ -1,15 +1,25 @@
-// What a person has to do after `ci init` so that the jobs can read the backups of the drills.
+// What a person has to do after `ci init` so that the jobs can read the backups of the drills, and send notifications.
 import { type JobNeeds, type SecretFile, secretsOf } from './job-needs.ts';
+import type { JobPlan } from './job-plan.ts';
 import type { CiKind } from './kinds.ts';
+import { variablesOf } from './template-values.ts';
 
 type WithCheckout = Exclude<CiKind, 'systemd' | 'cron'>;
 
 /** @returns a step each; none if the drills need nothing */
-export function stepsForBackups(kind: CiKind, needs: JobNeeds): string[] {
+export function stepsForBackups(kind: CiKind, { needs, notify }: JobPlan): string[] {
+  // Only the workflow of GitHub has to name them.
+  const ofNotifications = kind === 'github' ? variablesOf(notify) : [];
   const fetching =
     'At least one drill file has a shell command in the field `from.fetch`, which downloads or unpacks the backup. Install the programs that this shell command calls on the machine that runs the jobs.';
   const steps = kind === 'systemd' || kind === 'cron' ? onThisMachine(needs) : withCheckout(kind, needs);
-  return [...steps, ...(needs.hasFetch ? [fetching] : [])];
+  return [
+    ...steps,
+    ...(needs.hasFetch ? [fetching] : []),
+    ...ofNotifications.map(
+      (name) => `Store ${name}, which a notification reads, as a GitHub Actions secret.`,
+    ),
+  ];
 }
 
 function onThisMachine({ packages, secrets, outside, directories, variables, usesSsh }: JobNeeds): string[] {

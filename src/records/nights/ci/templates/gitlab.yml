@@ -41,9 +41,6 @@
     - if [ -f "$IMAGES" ]; then zstd --decompress --stdout "$IMAGES" | docker load || rm -f "$IMAGES"; fi
     # Build your own images here, under the names that the compose files use:
     # - docker build --tag registry.example.com/shop/web:latest .
-  # A job that ran no drill exits with 3, which GitLab shows as a warning.
-  allow_failure:
-    exit_codes: [3]
   after_script:
     # Once a week new images are fetched: the old file is dropped on Sundays.
     - if [ "$(date -u +%u)" = 7 ]; then rm -f "$IMAGES"; fi
@@ -70,6 +67,9 @@ swarm-drill-smoke:
   script:
     - timeout --signal=INT --kill-after=5m 35m @COMMAND@ run --tag smoke --pass-with-no-drills
     - test -e reports/latest || exit 3
+  # A job that ran no drill exits with 3, which GitLab shows as a warning.
+  allow_failure:
+    exit_codes: [3]
   artifacts:
     expire_in: 2 weeks
 
@@ -92,7 +92,6 @@ swarm-drill-night:
     # Variables of the type File have what opens the backups. # @FILES@
     - | # @FILES@
       if [ -f "${@NAME@:-}" ] && [ ! -e @PATH@ ]; then install -D -m 600 "$@NAME@" @PATH@; fi # @EACH_FILE@
-    - timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG" --pass-with-no-drills --ledger-branch swarm-drill-ledger
-    - test -e reports/latest || exit 3
+    - timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG"@AND_SMOKE@ --ledger-branch swarm-drill-ledger
   artifacts:
     expire_in: 400 days

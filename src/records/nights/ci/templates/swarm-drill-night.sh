@@ -30,7 +30,7 @@ mkdir -p "$state/reports"
 log=$state/$tag.log
 code=0
 timeout --signal=INT --kill-after=10m "${SWARM_DRILL_LIMIT:-5h}" \
-  @COMMAND@ run --tag "$tag" --pass-with-no-drills --reports "$state/reports" --wait 300 >"$log" 2>&1 || code=$?
+  @COMMAND@ run --tag "$tag"@AND_SMOKE@ --reports "$state/reports" --wait 300 >"$log" 2>&1 || code=$?
 if [ "$code" -ne 0 ]; then
   echo "swarm-drill ended with exit code $code (1 not recovered, 2 inconclusive, 75 another run is active, 124 stopped after its time limit)"
   cat "$log"
