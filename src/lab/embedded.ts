@@ -5,6 +5,7 @@ import { utimes } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import { reasonOf } from '../support/errors.ts';
+import { isInImage } from '../support/project.ts';
 import { writeAtomically } from '../support/write-file.ts';
 import { startCapsule } from './capsule.ts';
 import { createHome, KEPT, removeLab, sweepEmbedded } from './embedded-homes.ts';
@@ -28,6 +29,7 @@ const TEMPLATE = 'swarm-drill-template';
 export function embeddedObstacle(): string | undefined {
   if (platform() !== 'linux')
     return `it needs Linux, but this machine runs ${platform() === 'darwin' ? 'macOS' : platform()}`;
+  if (isInImage) return 'the container image does not include one';
   return process.getuid?.() === 0 ? undefined : 'it needs root (namespaces, mounts, cgroups)';
 }
 

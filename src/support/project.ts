@@ -22,6 +22,9 @@ function findPackage(): string {
 /** A clone of the repository has sources, drills and tests. An installed package has only dist/. */
 export const isClone = bundledVersion === undefined && existsSync(join(PACKAGE, 'src'));
 
+/** The program runs in its container image, whose Dockerfile sets this variable. */
+export const isInImage = process.env['SWARM_DRILL_IN_IMAGE'] === '1';
+
 /** The project whose drills run: see `findProject`. */
 export const PROJECT = findProject(process.cwd());
 
@@ -51,6 +54,8 @@ export const isStartedByPath = isClone && !existsSync(join(PROJECT, 'node_module
 
 /** Returns what starts the program in `directory`. */
 export function programFrom(directory: string): string {
+  // Its host has no npx. The manual suggests a script of this name.
+  if (isInImage) return 'swarm-drill';
   if (bundledVersion !== undefined && isInSearchPath(STARTED)) return commandLine([basename(STARTED)]);
   if (bundledVersion !== undefined) return commandLine(['node', relative(directory, STARTED)]);
   return isStartedByPath
@@ -68,7 +73,7 @@ export const runCommand = (): string =>
 /** Returns a text with the commands (`swarm-drill list`) and pages (docs/guides/4-every-night.md) that it names as they are reached from here. */
 export function asReachedHere(text: string): string {
   const commands = text.replaceAll(/(?<=`)swarm-drill (?=[a-z])/g, `${programFrom(process.cwd())} `);
-  if (bundledVersion !== undefined) return commands;
+  if (bundledVersion !== undefined || isInImage) return commands;
   return commands.replaceAll(
     /(?<![\w./-])docs\/(?=[\w/-]+\.(?:md|schema\.json))/g,
     `${relative(process.cwd(), join(PACKAGE, 'docs'))}/`,

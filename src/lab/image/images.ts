@@ -8,6 +8,7 @@ import { pack } from 'tar-stream';
 import type { Engine } from '../engine/engine.ts';
 import { ignoreNotFound } from '../engine/errors.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
+import { isInImage } from '../../support/project.ts';
 import { quoteNames } from '../../support/quote-names.ts';
 import { pullFailure } from '../named/pull-failure.ts';
 import { howToGet } from './availability.ts';
@@ -176,7 +177,7 @@ export async function builtFact(recipe: ImageRecipe): Promise<ImageFact> {
   return builtFrom(recipe, await readFile(digest, 'utf8'));
 }
 
-export const canBuildImages = (): boolean => platform() === 'linux' && process.getuid?.() === 0;
+export const canBuildImages = (): boolean => platform() === 'linux' && process.getuid?.() === 0 && !isInImage;
 
 /** @param prefer `debian` only accepts images built from Debian packages */
 export const findImage = async (
