@@ -71,6 +71,9 @@ export const STANDALONE: readonly StandaloneDatabase[] = KNOWN.filter(
   (one): one is StandaloneDatabase => one.alone !== undefined,
 );
 
+/** Stands in where a dump is too damaged to say which database wrote it. Its drill fails before it needs a server. */
+export const OF_DAMAGED_DUMP: StandaloneDatabase = POSTGRES;
+
 export const DUMPS = Object.fromEntries(
   KNOWN.flatMap(({ kind, dumps }) => (dumps ? [[kind, dumps]] : [])),
 ) as Readonly<Record<DumpField, Dumps>>;

@@ -55,7 +55,6 @@ beforeAll(async () => {
   for (const name of await readdir(join(project.path, 'drills')))
     await appendFile(join(project.path, 'drills', name), 'images: ../images.tar\n');
   output = `${init.output}\n${(await project.swarmDrill('run')).output}`;
-  if (process.env['SHOW']) console.log(output);
 });
 
 test('init writes a drill for each dump, and for nothing else', async () => {

@@ -93,7 +93,6 @@ beforeAll(async () => {
 async function rehearse(name: string, ...images: string[]) {
   const run = await project.swarmDrill('run', name, ...images.flatMap((one) => ['--image', one]));
   const report = await project.report(name, 'reports/rehearsals').catch(() => expect.fail(run.output));
-  if (process.env['SHOW']) console.log(run.output);
   return { ...run, report };
 }
 
@@ -121,8 +120,6 @@ test('Postgres 18 and a migration are green, with the tables before and after', 
   expect(await readFile(join(project.path, 'reports/rehearsals/latest/new/report.html'), 'utf8')).toContain(
     '4,500',
   );
-  if (process.env['SHOW'])
-    await cp(join(project.path, 'reports'), process.env['SHOW'], { recursive: true, verbatimSymlinks: true });
 });
 
 test('Postgres 18 with the mount path of 17 is not green, and the line is named', async () => {

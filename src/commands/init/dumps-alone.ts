@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { STANDALONE, type StandaloneDatabase } from '../../databases/all.ts';
-import { POSTGRES } from '../../databases/postgres/postgres.ts';
+import { OF_DAMAGED_DUMP, STANDALONE } from '../../databases/all.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -43,7 +42,7 @@ export async function initDumps(
       continue;
     }
     // A damaged dump gets a drill, too, which says what is wrong with it.
-    const database: StandaloneDatabase = dump?.database ?? POSTGRES;
+    const database = dump?.database ?? OF_DAMAGED_DUMP;
     const ownRoles = roles.length === 1 && database.dumps?.hasRolesApart ? roles[0]?.pattern : undefined;
     const needsImage = dump !== undefined && (!dump.database || database.alone.imageFor(dump) === undefined);
     const text = new DrillText(

@@ -1,8 +1,7 @@
 // `run backups/shop.dump`: writes the drill file that the user has not written, among the reports.
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
-import { POSTGRES } from '../../databases/postgres/postgres.ts';
+import { OF_DAMAGED_DUMP, type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
 import { kindOfImage } from '../../databases/recognise.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import { findItem, storesOf } from '../../pipeline/locate/find-stored.ts';
@@ -94,8 +93,7 @@ async function findDatabase(
         error.code === 'unknown-dump' ? error.message : `${pattern} is a short text, not a dump`,
         'Pass a dump of Postgres, MariaDB, MySQL, SQLite, Valkey, Redis or MongoDB, or the name of a drill.',
       );
-    // The drill finds the same fault before it needs a server, and reports it.
-    return POSTGRES;
+    return OF_DAMAGED_DUMP;
   }
 }
 
