@@ -9,6 +9,7 @@ import { commits } from './commits.ts';
 import { comparison } from './comparison/comparison.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
 import { drill } from './drill.ts';
+import { dump } from './dump.ts';
 import { example } from './example.ts';
 import { failures } from './failures.ts';
 import { firstRun } from './first-run.ts';
@@ -42,6 +43,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   contents,
   commits,
   comparison,
+  dump,
   example,
   failures,
   growth,
@@ -59,6 +61,7 @@ const ONLY_BY_NAME = [
   'copies',
   'commits',
   'comparison',
+  'dump',
   'example',
   'failures',
   'growth',
