@@ -27,6 +27,7 @@ const WALKED = [
 
 test('a reader follows the first guides with the example', needs('root'), async () => {
   await using sample = await SampleProject.create({ nights: 0 });
+  await sample.write('project/backups/shop.sql', dumpOfFullShop({ orders: 20_000 }));
   for (const page of ON_EXAMPLE) await walk(page, sample);
 });
 

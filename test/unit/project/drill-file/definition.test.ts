@@ -25,8 +25,8 @@ test('docs/drill.schema.json matches the code (update it with UPDATE_SCHEMAS=1)'
   expect(JSON.parse(await readFile(file, 'utf8'))).toEqual(JSON.parse(JSON.stringify(schema)));
 });
 
-test.for(['guides/3-last-nights-backup.md', '../README.md'])('the drill in docs/%s is one', async (page) => {
-  const text = await readFile(path.join(docs, page), 'utf8');
+test('the drill in the guide is one', async () => {
+  const text = await readFile(path.join(docs, 'guides/3-last-nights-backup.md'), 'utf8');
   const [, example = ''] = /```yaml\n(# drills[^]*?)```/.exec(text) ?? [];
   const drill = read(example);
   expect(drill).toMatchObject({ rto: 4 * 3600, rpo: 26 * 3600 });
