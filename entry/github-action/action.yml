@@ -26,11 +26,10 @@ runs:
         node-version: 24
         package-manager-cache: false
 
-    # One cache for all tags: GitHub removes what was not used for seven days, so weekly drills would never find their own.
     - name: Choose the week's images
       id: week
       shell: bash
-      run: echo "key=swarm-drill-$GITHUB_JOB-images-$RUNNER_ARCH-$(date -u +%G-%V)" >>"$GITHUB_OUTPUT"
+      run: bash "$GITHUB_ACTION_PATH/images.sh" key
     - name: Restore images
       id: images
       uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5

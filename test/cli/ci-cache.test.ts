@@ -15,8 +15,7 @@ import { needs } from '../support/needs.ts';
 /** `docker save` of an engine that dies when the file DIES exists, and `docker load`, which refuses what is not whole. */
 const DOCKER = `#!/bin/sh
 case "$*" in
-  *.ID*) echo sha256:old runner:1; if [ -e "$HOME/PULLED" ]; then echo sha256:new shop:1; fi ;;
-  *Repository*) echo shop:1 ;;
+  *Repository*) if [ -e "$HOME/PULLED" ]; then echo shop:1; fi ;;
   save*) echo begin; if [ -e "$HOME/DIES" ]; then echo 'no space left on device' >&2; exit 1; fi; echo end ;;
   load*) grep -q end ;;
 esac
@@ -27,6 +26,7 @@ let images: string;
 beforeEach(async () => {
   home = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
   images = join(home, 'swarm-drill-images.tar.zst');
+  await writeFile(join(home, 'images-before'), '');
   await mkdir(join(home, 'bin'));
   await writeFile(join(home, 'bin/docker'), DOCKER);
   await chmod(join(home, 'bin/docker'), 0o755);

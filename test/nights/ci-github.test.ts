@@ -127,15 +127,10 @@ test('gives secrets only to the job that no pull request starts, and pins every 
   for (const action of others) expect(action).toMatch(/^actions\/[\w/-]+@[0-9a-f]{40}$/);
 });
 
-test('runs each night, and finds images that a night of the same week has kept', async () => {
+test('runs each night, and tests pushes to the default branch', async () => {
   const { jobs, on } = await generate(ALL);
-  // GitHub cancels what waits in a group when the next one comes, and removes a cache that no one used for a week.
+  // GitHub cancels what waits in a group when the next one comes.
   expect(jobs.night).not.toHaveProperty('concurrency');
-  const env = { GITHUB_JOB: 'night', RUNNER_ARCH: 'X64', GITHUB_OUTPUT: join(project, 'output') };
-  await execa('bash', ['-ec', ACTION.runs.steps.find(({ id }) => id === 'week')?.run ?? ''], { env });
-  expect(await readFile(env.GITHUB_OUTPUT, 'utf8')).toMatch(
-    /^key=swarm-drill-night-images-X64-\d{4}-\d\d\n$/,
-  );
   // The default branch may be called master.
   expect(on.push).toBeNull();
   expect(jobs.smoke?.if).toContain('github.event.repository.default_branch');

@@ -77,8 +77,12 @@ export class DockerHost implements AsyncDisposable {
     }
   }
 
+  get address(): string {
+    return `unix://${join(this.#place, 'socket/docker.sock')}`;
+  }
+
   get engine(): Engine {
-    return connect(`unix://${join(this.#place, 'socket/docker.sock')}`);
+    return connect(this.address);
   }
 
   /** Lists what the engine has. */
