@@ -36,7 +36,7 @@ const asPattern = (line: string): RegExp =>
       .trim()
       .replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)
       .replaceAll('…', '.*')
-      .replaceAll(/[\da-f]*\d[\d,\\.a-f]*/g, String.raw`[\da-f][\d,.a-f]*`),
+      .replaceAll(/[\da-f]*\d(?:[\d,a-f]|\\\.)*/g, String.raw`[\da-f][\d,.a-f]*`),
   );
 
 /** @param expected what the page says that the commands print */
