@@ -41,7 +41,7 @@ export const aboutFiles = (target: string, { isUnlisted }: { readonly isUnlisted
 });
 
 export const describeMatching = (entries: number): string =>
-  `${entries} files and directories match the backup's listing`;
+  `${count(entries, 'file or directory matches', 'files and directories match')} the backup's listing`;
 
 export const describeUnpacked = (entries: number): string =>
   `${count(entries, 'entry', 'entries')}, without an error`;
