@@ -1,5 +1,6 @@
 // `swarm-drill restore` of a small project on a new machine, by a user without root. One machine for all tests, in the order of a bad day.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { blocksOf, expectPrinted } from '../support/manual/walk.ts';
 import { needs } from '../support/needs.ts';
 import { commandsAfter, Hoster, INVENTORY, type NewMachine } from './support/machines.ts';
 import {
@@ -15,6 +16,11 @@ import {
   useShop,
   writeShop,
 } from './support/shop.ts';
+
+const GUIDE = 'docs/guides/7-real-restore.md';
+/** Returns the first output in the guide that has these words. */
+const shown = (words: string): string =>
+  blocksOf(GUIDE).find(({ language, text }) => language === 'text' && text.includes(words))?.text ?? GUIDE;
 
 describe('a project on a new machine', needs('root', 'restic'), () => {
   let hoster: Hoster;
@@ -47,6 +53,8 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
   test('restores every row and file, also of an entry that drills restore in parts', async () => {
     said = await machine.ann.ok(`${RESTORE} --yes`);
     expect(said).toContain('Restored: the data is back');
+    expectPrinted(said, shown('Restore plan'));
+    expectPrinted(said, shown('Left to do'));
     await requireShop(machine);
   });
 
@@ -90,6 +98,7 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
     expect(await everything()).toBe(before);
 
     const aside = await machine.ann.ok(`${RESTORE} --yes --set-aside`);
+    expectPrinted(aside, shown('rollback script'));
     await requireShop(machine);
     await machine.ann.ok(commandsAfter(aside, 'old state back'));
     expect(await stateOfShop(machine)).toBe(state);

@@ -1,9 +1,11 @@
 // `swarm backup` and `swarm restore` on their own host with their defaults: a machine with systemd, docker.service and
 // docker.socket.
 import { randomBytes } from 'node:crypto';
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
+import { blocksOf, expectPrinted } from '../../support/manual/walk.ts';
 import { type Machine, type MachineOutcome, openMachine } from '../../support/swarm-backup-machine.ts';
 
 let machine: Machine;
@@ -362,6 +364,44 @@ test.each([
   expect(await machine.ok('systemctl is-active docker docker.socket')).toBe('active\nactive\n');
   expect(await secretInside()).toBe(value);
   expect(await machine.ok('ls /root /var/lib/docker')).not.toMatch(/killed|staging/);
+});
+
+test('prints what the guide shows for a backup, and for a restore on a new machine', async () => {
+  const shown = blocksOf('docs/guides/8-real-swarm.md').filter(({ language }) => language === 'text');
+  const [backedUp = 'a backup', refused = 'a refusal', restored = 'a restore'] = shown.map(
+    ({ text }) => text,
+  );
+  const type = async (args: string, expectedCode = 0): Promise<string> => {
+    const { exitCode, stdout } = await machine.sh(
+      `cd /root; /opt/node /opt/dist/cli/main.js swarm ${args} 2>&1`,
+    );
+    expect(exitCode, stdout).toBe(expectedCode);
+    return stdout;
+  };
+  const identity = await generateX25519Identity();
+  await machine.sh('mkdir -p /mnt/off-site; cat >/root/key.txt', `${identity}\n`);
+  await machine.ok(
+    'timeout 60 docker service create --quiet --no-resolve-image --name shop_web --mount source=shop_uploads,target=/uploads tiny /usr/bin/sleep 1d',
+  );
+  const recipient = await identityToRecipient(identity);
+  const made = await type(`backup --output /mnt/off-site/swarm.age --recipient ${recipient}`);
+
+  await machine.ok(`docker swarm leave --force; docker ps -aq | xargs -r docker rm --force
+docker volume rm shop_uploads && cp /mnt/off-site/swarm.age /root`);
+  const bits = /inet [\d.]+(\/\d+)/.exec(await machine.ok('ip -o -4 address show dev eth0'))?.[1] ?? '';
+  const other = `${machine.address.replace(/\d+$/, '250')}${bits}`;
+  await machine.ok(`ip address del ${machine.address}${bits} dev eth0 && ip address add ${other} dev eth0`);
+  onTestFinished(async () => {
+    await machine.ok(`ip -4 address flush dev eth0 && ip address add ${machine.address}${bits} dev eth0`);
+  });
+  const restore = 'restore --input swarm.age --identity-file key.txt';
+  const refusal = await type(restore, 1);
+  await machine.ok(/ip address add [^`\n]*/.exec(refusal)?.[0] ?? 'false');
+  const back = await type(restore);
+  await machine.ok('docker service rm shop_web');
+  expectPrinted(made, backedUp);
+  expectPrinted(refusal, refused);
+  expectPrinted(back, restored);
 });
 
 test('restores the swarm on an engine that has none', async () => {
