@@ -52,7 +52,8 @@ describe('a reader of the manual', needs('restic'), () => {
       await sample.backUp(new Date(Date.now() - 1_800_000), 4);
     },
     // Two files can't declare one drill.
-    'docs/guides/6-your-own-scenario.md': () => rm(join(sample.home, 'project/drills/shop.drill.yml')),
+    'docs/guides/6-your-own-scenario.md': () =>
+      rm(join(sample.home, 'project/drills/shop.drill.yml'), { force: true }),
   };
 
   test.for(WALKED)('follows %s', async (page) => {
