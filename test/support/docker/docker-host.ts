@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { appendFile, chown, mkdir, mkdtemp, open, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { cgroupOf, removeLab } from '../../../src/lab/embedded-homes.ts';
 import { connect, unreachableReason } from '../../../src/lab/engine/connect.ts';
@@ -19,7 +20,7 @@ import { MAIN, type ProgramResult, ROOT } from '../program.ts';
 import { Registry } from './registry.ts';
 
 const CAPSULE = join(ROOT, 'src/lab/capsule.sh');
-const USER = 4242;
+export const USER = 4242;
 /** Names that the engine finds in its own network. */
 const HOSTS = ['registry-1.docker.io', 'auth.docker.io', 'registry.example'];
 /** What slirp4netns answers names at. */
@@ -37,12 +38,20 @@ interface UserOptions {
   readonly programs?: string;
 }
 
+interface ShellOptions {
+  /** Default: the user, in the group `docker`. */
+  readonly user?: number;
+  readonly input?: Readable;
+}
+
 export class DockerHost implements AsyncDisposable {
   readonly registry: Registry;
   /** The user's directory. */
   readonly home: string;
   readonly #place: string;
   readonly #processes: ChildProcess[] = [];
+  /** Id of the first process in the engine's namespaces. */
+  #firstProcess = 0;
 
   private constructor(place: string) {
     this.#place = place;
@@ -145,8 +154,29 @@ export class DockerHost implements AsyncDisposable {
     );
   }
 
+  /** Starts a shell on the engine's own machine, which has the sources of bind mounts, Docker's client, and no Node.js. */
+  shell(script: string, { user = USER, input }: ShellOptions = {}) {
+    const spaces = ['mnt', 'pid', 'net', 'uts'].map(
+      (kind) => `--${kind === 'mnt' ? 'mount' : kind}=/proc/${this.#firstProcess}/ns/${kind}`,
+    );
+    const account = ['setpriv', `--reuid=${user}`, `--regid=${user}`, `--groups=${this.#group}`];
+    return execa('nsenter', [...spaces, ...account, 'sh', '-ec', script], {
+      env: { HOME: `/home/${user}`, PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
+      extendEnv: false,
+      reject: false,
+      ...(input ? { input } : { stdin: 'ignore' }),
+    });
+  }
+
+  /** As `shell`. @returns its standard output @throws if it fails */
+  async succeed(script: string, options: ShellOptions = {}): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.shell(script, options);
+    if (exitCode !== 0) throw new Error(`exit code ${exitCode} of: ${script}\n${stdout}\n${stderr}`);
+    return stdout;
+  }
+
   /** Waits until the program has printed this line. */
-  async printed(program: ReturnType<DockerHost['start']>, line: string): Promise<void> {
+  async printed(program: { readonly stdout: Readable }, line: string): Promise<void> {
     let text = '';
     await new Promise<void>((done, fail) => {
       program.stdout.on('data', (chunk) => {
@@ -275,6 +305,7 @@ export class DockerHost implements AsyncDisposable {
     );
     const [first] = await childrenOf(outer.pid ?? 0);
     const pid = first?.pid ?? 0;
+    this.#firstProcess = pid;
     const network = ['--configure', '--mtu=65520', '--disable-host-loopback', '--netns-type=path'];
     run('slirp4netns', ...network, `/proc/${pid}/ns/net`, 'tap0');
     await this.registry.start(pid);
