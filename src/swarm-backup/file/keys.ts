@@ -73,7 +73,7 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
       ? [passphraseFile, '--passphrase-file']
       : [passphraseFd, `--passphrase-fd ${passphraseFd}`];
   if (source === undefined) return undefined;
-  // The launcher (start.mjs) communicates with this process on that descriptor: reading it would never end.
+  // A Node.js parent has its IPC channel on that descriptor: reading it would never end.
   if (source === 3 && process.channel)
     throw usage(
       '--passphrase-fd 3: swarm-drill uses file descriptor 3 internally',

@@ -39,7 +39,7 @@ const NOT_IN_RAFT: readonly Limit[] = [
   },
   {
     sentence:
-      'the membership of the other nodes: managers and workers have to join again, under new node ids',
+      'the membership of the other nodes: other managers and lost workers have to join again, under new node ids',
   },
   { sentence: 'the unlock key of an autolocked swarm of several managers: the restored swarm has a new one' },
 ];
