@@ -8,6 +8,7 @@ import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { DrillError, usage } from '../../support/errors.ts';
+import { freeName } from '../../support/free-name.ts';
 import { commonFolders } from './search/top-folder.ts';
 
 export interface Identified extends DumpStart {
@@ -97,8 +98,5 @@ export const statesNoVersion = ({ path }: Identified, database?: StandaloneDatab
 export function nameOfDump(path: string, taken: readonly string[]): string {
   const [stem = ''] = /[a-z][a-z\d]*(?:[-_][a-z][a-z\d]*)*/.exec(posix.basename(path).toLowerCase()) ?? [];
   const usual = stem.endsWith('dump') ? stem : [stem, 'dump'].filter(Boolean).join('-');
-  for (let number = 1; ; number++) {
-    const name = number === 1 ? usual : `${usual}-${number}`;
-    if (!taken.includes(name)) return name;
-  }
+  return freeName(usual, new Set(taken));
 }

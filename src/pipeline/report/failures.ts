@@ -2,6 +2,7 @@
 import { listObjectives, type Verdict } from '../../drill/verdict/verdict.ts';
 import { roundToThousandths } from '../../support/clock.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import { freeName } from '../../support/free-name.ts';
 import { countStatus } from './check-status.ts';
 import { findCriticalPath, sumByStep } from './measure/critical-path.ts';
 import type { FailureClass, FailureRow, Report } from './schema.ts';
@@ -113,9 +114,7 @@ function fileName(failure: string, taken: Set<string>): string {
     .replaceAll(/[^a-z0-9]+/g, '-')
     .slice(0, LONGEST_NAME)
     .replaceAll(/^-|-$/g, '');
-  const base = plain || 'failure';
-  let name = base;
-  for (let number = 2; taken.has(name); number++) name = `${base}-${number}`;
+  const name = freeName(plain || 'failure', taken);
   taken.add(name);
   return name;
 }
