@@ -54,19 +54,14 @@ export async function accountForPoint(
     if (file.type !== 'file' || file.path.includes('/.git/') || isNamedAsManifest(file.path)) continue;
     const { claim, top } = tree.ofFile(file.path);
     const kind = kindOf(file.path);
-    const data = withoutDrill.ofFile(file.path);
-    // A file browser's drill restores all of /srv, but never starts the project that keeps its data in /srv/notes.
-    if (
-      claim &&
-      claim.reason === undefined &&
-      top !== undefined &&
-      data.claim &&
-      data.top &&
-      data.top.length > top.length
-    ) {
-      const place = { path: data.top, kind: data.top === file.path ? kind : 'directory' } as const;
-      add(tallies, { ...place, reason: undefined, project: data.claim.reason }, file);
-    } else if (claim && claim.reason === undefined) {
+    if (claim && claim.reason === undefined) {
+      // A file browser's drill restores all of /srv, but never starts the project that keeps its data in /srv/notes.
+      const data = withoutDrill.ofFile(file.path);
+      if (top !== undefined && data.claim && data.top && data.top.length > top.length) {
+        const place = { path: data.top, kind: data.top === file.path ? kind : 'directory' } as const;
+        add(tallies, { ...place, reason: undefined, project: data.claim.reason }, file);
+        continue;
+      }
       restored.files++;
       restored.bytes += file.bytes;
       if (claim.drill !== undefined) restored.drills.add(claim.drill);
