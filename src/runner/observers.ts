@@ -74,9 +74,7 @@ export async function prepareRehearsal(
   { wait, json = false }: ObserverOptions,
   print: Print,
 ): ReturnType<typeof prepareObservers> {
-  await using held = new AsyncDisposableStack();
-  held.use(await takeTurn(wait, print));
-  const turn = held.move();
+  const turn = await takeTurn(wait, print);
   return {
     observe: ({ directory }) => [
       {
@@ -87,7 +85,7 @@ export async function prepareRehearsal(
       },
       printSummary(directory, json, print),
     ],
-    [Symbol.asyncDispose]: () => turn.disposeAsync(),
+    [Symbol.asyncDispose]: async () => turn[Symbol.asyncDispose](),
   };
 }
 

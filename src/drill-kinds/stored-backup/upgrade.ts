@@ -5,7 +5,7 @@ import { recoveryLimit } from '../../drill/rto.ts';
 import { isSubstituted } from '../../lab/named/stand-ins.ts';
 import type { Counted, Numbers } from '../../model/contents.ts';
 import type { MigrationFact } from '../../model/upgrade.ts';
-import { monotonic } from '../../support/clock.ts';
+import { monotonic, roundToThousandths } from '../../support/clock.ts';
 import { DrillError, labFailure, reasonOf } from '../../support/errors.ts';
 import { currentSignal, reportFact, step } from '../../support/trace.ts';
 import { nameOf } from '../../project/compose/names.ts';
@@ -123,7 +123,7 @@ export async function recordMigration(restored: RestoredStacks, upAt: number | u
     return { name, tables };
   });
   const fact: MigrationFact = {
-    seconds: upAt === undefined ? null : Number((upAt - releasedAt).toFixed(3)),
+    seconds: upAt === undefined ? null : roundToThousandths(upAt - releasedAt),
     databases,
   };
   reportFact({ event: 'migration', ...fact });

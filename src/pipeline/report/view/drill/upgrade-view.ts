@@ -64,8 +64,8 @@ const describeLines = ({ images }: Upgrade): string =>
   images.map(({ service, at }) => `${service}${at === undefined ? '' : ` (${at})`}`).join(', ');
 
 /** Returns undefined for any other drill, and while a service or a page fails without changing the verdict. */
-export function adviseOnGreenUpgrade({ stored, verdict, checks }: Report): string | undefined {
-  if (!stored?.upgrade || verdict !== 'recovered') return undefined;
+export function adviseOnGreenUpgrade({ stored, checks }: Report): string | undefined {
+  if (!stored?.upgrade) return undefined;
   return checks.some((check) => isAfterMigration(check) && isUnresolved(check))
     ? undefined
     : `The backup works with the new images. To upgrade, change the image of ${describeLines(stored.upgrade)}.`;
