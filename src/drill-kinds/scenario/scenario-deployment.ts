@@ -3,7 +3,7 @@ import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import type { WaitOptions } from '../../support/poll.ts';
 import { step } from '../../support/trace.ts';
-import { startLabel } from '../../pipeline/deploy/adapt.ts';
+import { startLabel } from '../../lab/swarm/service/hold.ts';
 import { listStarted } from '../../pipeline/deploy/containers.ts';
 import { constrainServices } from '../../pipeline/deploy/deploy.ts';
 import { deploymentOf } from '../../pipeline/deploy/deployment.ts';

@@ -1,6 +1,7 @@
 // What a drill changes in a stack. One more compose file is merged over the user's own, and holds every service back; what a compose file
 // can't take away is changed in the deployed services. Each difference from the user's own swarm is reported.
 import type { ServiceSpec, TaskSpec } from '../../lab/engine/api.ts';
+import { startConstraint } from '../../lab/swarm/service/hold.ts';
 import type { ObjectFacts, ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { isPerTask } from '../../project/mounts/data.ts';
 import { textOf } from '../../project/compose/raw.ts';
@@ -27,10 +28,6 @@ export interface AdaptOptions {
   readonly addedVolumes?: AddedVolumes | undefined;
   readonly reach?: Reach | undefined;
 }
-
-/** A service starts only on a node with this label, which is set when its data is there. */
-export const startLabel = (service: string): string => `drill.start.${service}`;
-export const startConstraint = (service: string): string => `node.labels.${startLabel(service)} == yes`;
 
 export function adaptStack(stack: StackFacts, options: AdaptOptions) {
   const services: Record<string, object> = {};

@@ -11,10 +11,10 @@ import { editMember } from '../../lab/swarm/membership.ts';
 import { editService, updateByForce } from '../../lab/swarm/service/edit-service.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { servicesOf, type Session } from './session.ts';
-import { adaptStack, startConstraint, startLabel } from './adapt.ts';
+import { adaptStack } from './adapt.ts';
 import { copyToNode, createBindSources } from './host-files.ts';
 import { SERVICE_LABEL } from '../../lab/swarm/service/containers.ts';
-import type { ServiceSpec } from '../../lab/engine/api.ts';
+import { startLabel, withHold } from '../../lab/swarm/service/hold.ts';
 
 /**
  * Deploys one stack after the other, in the order of the drill file: one may need a network of another.
@@ -123,15 +123,6 @@ export async function constrainServices(session: Session, isHeld: boolean): Prom
       const others = Object.entries(Labels).filter(([name]) => !own.includes(name));
       return { ...spec, Labels: Object.fromEntries(others) };
     });
-}
-
-/** Returns the service with or without the constraint that holds it back. */
-export function withHold(spec: ServiceSpec, isHeld: boolean): ServiceSpec {
-  const own = startConstraint(spec.Name);
-  const { Placement, ...task } = spec.TaskTemplate;
-  const others = (Placement?.Constraints ?? []).filter((one) => one !== own);
-  const Constraints = isHeld ? [...others, own] : others;
-  return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, Constraints } } };
 }
 
 const namesOf = (session: Session): readonly string[] => servicesOf(session).map(({ fullName }) => fullName);

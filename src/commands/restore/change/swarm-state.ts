@@ -1,6 +1,5 @@
 // The state of a swarm, restored with the code of `swarm restore`. Its services would start at once, on empty volumes: so its nodes take no
 // task from its first moment on, until each service is held back.
-import type { Member, MemberSpec } from '../../../lab/engine/api.ts';
 import type { Engine } from '../../../lab/engine/engine.ts';
 import type { SwarmFile } from '../../../drill-kinds/real-restore.ts';
 import { minutes } from '../../../support/clock.ts';
@@ -19,8 +18,8 @@ import {
   requireKeeper,
 } from '../../../swarm-backup/preflight/restore.ts';
 import { restore } from '../../../swarm-backup/restore.ts';
-import { editMember } from '../../../lab/swarm/membership.ts';
-import { holdService } from '../deploy/hold-service.ts';
+import { isPaused, PAUSED, pauseNodes, resumeNodes } from '../../../swarm-backup/running/paused-nodes.ts';
+import { holdService } from '../../../lab/swarm/service/hold.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
 import { allServices, type Job } from '../plan/job.ts';
 import { listRunning } from '../plan/placement.ts';
@@ -33,10 +32,6 @@ interface OfOperator {
 
 /** Runs `body` with this host as a manager, which needs root. */
 export type WithManager = <T>(body: (manager: Manager, options: OfOperator) => Promise<T>) => Promise<T>;
-
-/** On the nodes that a restore has paused. */
-const PAUSED = 'swarm-drill.paused';
-const isPaused = ({ Spec }: Member): boolean => PAUSED in (Spec.Labels ?? {});
 
 /** Returns undefined if the machine manages the swarm of the file already. */
 export async function planState(
@@ -112,26 +107,8 @@ export async function restoreState(
       // The compose files define them again.
       await (own.includes(Spec.Name) ? engine.services.remove(ID) : holdService(engine, Spec));
     }
-    for (const { ID } of (await engine.nodes.list()).filter(isPaused))
-      await editNode(engine, ID, ({ Labels: { [PAUSED]: _, ...Labels } = {}, ...spec }) => ({
-        ...spec,
-        Labels,
-        Availability: 'active',
-      }));
+    await resumeNodes(engine);
   });
-}
-
-const editNode = (engine: Engine, id: string, edit: (spec: MemberSpec) => MemberSpec): Promise<unknown> =>
-  editMember({ manager: async () => ({ engine }) }, id, edit);
-
-/** This node first: it is the only one that is ready. */
-async function pauseNodes(engine: Engine, self: string): Promise<void> {
-  const pause = (spec: MemberSpec): MemberSpec =>
-    spec.Availability === 'active'
-      ? { ...spec, Availability: 'pause', Labels: { ...spec.Labels, [PAUSED]: '' } }
-      : spec;
-  await editNode(engine, self, pause);
-  for (const { ID } of await engine.nodes.list()) if (ID !== self) await editNode(engine, ID, pause);
 }
 
 /** Returns the names of the services that still run on other nodes. Swarm takes some 30 s to call a node down. */

@@ -2,7 +2,7 @@
 import type { ServiceSpec } from '../../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
-import { startConstraint, startLabel } from '../../../pipeline/deploy/adapt.ts';
+import { holdService, startConstraint, startLabel } from '../../../lab/swarm/service/hold.ts';
 import { constrainServices, holdServices, releaseOn } from '../../../pipeline/deploy/deploy.ts';
 import { createExternals } from '../../../pipeline/deploy/externals.ts';
 import { homeOf, servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
@@ -16,7 +16,6 @@ import { editService, updateByForce } from '../../../lab/swarm/service/edit-serv
 import { addedVolumes } from '../../../project/drill-file/targets.ts';
 import { stopContainers } from '../aside/containers.ts';
 import type { Machine } from '../machine/machine.ts';
-import { holdService } from './hold-service.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isDefined } from '../plan/survey.ts';

@@ -1,5 +1,5 @@
 // What people still have to do after a restore, with the commands for it.
-import { startConstraint, startLabel } from '../../../pipeline/deploy/adapt.ts';
+import { startConstraint, startLabel } from '../../../lab/swarm/service/hold.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf } from '../../../pipeline/deploy/session.ts';
 import { addedVolumes } from '../../../project/drill-file/targets.ts';

@@ -1,6 +1,6 @@
 // What people have to do before a swarm can take its data: the commands for each node that is lost, or that the restore can't reach.
 import type { Member } from '../../../lab/engine/api.ts';
-import { startLabel } from '../../../pipeline/deploy/adapt.ts';
+import { startLabel } from '../../../lab/swarm/service/hold.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
 import { isReady, membersFor, type Placement } from './placement.ts';
 

@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { containerName } from '../../../lab/containers/volume.ts';
 import type { ContainerSummary } from '../../../lab/engine/api.ts';
-import { startConstraint, startLabel } from '../../../pipeline/deploy/adapt.ts';
+import { startConstraint, startLabel } from '../../../lab/swarm/service/hold.ts';
 import { isAlive, isOfSwarm } from '../../../pipeline/deploy/containers.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';

@@ -1,7 +1,7 @@
 // The text of the rollback script. It has no secret: Compose gets the drill's variables from `restore --print-env`.
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { startConstraint } from '../../../pipeline/deploy/adapt.ts';
+import { startConstraint } from '../../../lab/swarm/service/hold.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { commandLine, quoteForShell } from '../../../support/program/shell.ts';

@@ -4,7 +4,7 @@ import { groupBy } from '../../../../support/backports/backports.ts';
 import type { Inventory, Objects } from '../../../../lab/swarm/inventory.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { fieldsOf } from '../../../../project/compose/raw.ts';
-import { startConstraint } from '../../../deploy/adapt.ts';
+import { startConstraint } from '../../../../lab/swarm/service/hold.ts';
 import { externalNetworksOf } from '../../../deploy/externals.ts';
 import { servicesOf, type Stacks } from '../../../deploy/session.ts';
 import { isOfHost } from '../../../../project/mounts/data.ts';

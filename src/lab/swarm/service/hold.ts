@@ -1,10 +1,21 @@
-// Holds back a service that the swarm has already.
-import type { ServiceSpec } from '../../../lab/engine/api.ts';
-import type { Engine } from '../../../lab/engine/engine.ts';
-import { startConstraint } from '../../../pipeline/deploy/adapt.ts';
-import { withHold } from '../../../pipeline/deploy/deploy.ts';
+// Holds a service back until its data is restored, with a placement constraint that no node meets yet.
+import type { ServiceSpec } from '../../engine/api.ts';
+import type { Engine } from '../../engine/engine.ts';
 import { waitUntil } from '../../../support/poll.ts';
-import { editService } from '../../../lab/swarm/service/edit-service.ts';
+import { editService } from './edit-service.ts';
+
+/** A service starts only on a node with this label, which is set when its data is there. */
+export const startLabel = (service: string): string => `drill.start.${service}`;
+export const startConstraint = (service: string): string => `node.labels.${startLabel(service)} == yes`;
+
+/** Returns the service with or without the constraint that holds it back. */
+export function withHold(spec: ServiceSpec, isHeld: boolean): ServiceSpec {
+  const own = startConstraint(spec.Name);
+  const { Placement, ...task } = spec.TaskTemplate;
+  const others = (Placement?.Constraints ?? []).filter((one) => one !== own);
+  const Constraints = isHeld ? [...others, own] : others;
+  return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, Constraints } } };
+}
 
 /** An update replaces one task after the other, and would wait for ever for the first: the others would start without the constraint. */
 export async function holdService(engine: Engine, { Name, UpdateConfig, Mode }: ServiceSpec): Promise<void> {
