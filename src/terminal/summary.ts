@@ -272,12 +272,7 @@ function formatKept({ cleanup }: Report): string[] {
     ...(cleanup?.shellCommand === undefined
       ? []
       : [`  the lab was kept; open a shell with: ${cleanup.shellCommand}`]),
-    ...(cleanup?.openCommand === undefined
-      ? []
-      : [
-          `  open it in a browser with: ${cleanup.openCommand}`,
-          '    other users of this machine can reach the application while that command runs',
-        ]),
+    ...(cleanup?.openCommand === undefined ? [] : [`  open it in a browser with: ${cleanup.openCommand}`]),
     ...(cleanup?.removeCommand === undefined ? [] : [`  remove it with: ${cleanup.removeCommand}`]),
     ...(cleanup?.keptUntil === undefined
       ? []

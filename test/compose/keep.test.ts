@@ -77,9 +77,9 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
     expect(report.checks).toContainEqual(
       expect.objectContaining({ name: 'the expectations depend on the restored data', result: 'pass' }),
     );
-    expect(printed).toContain(`open ${name} --lab ${lab}\n    other users of this machine can reach`);
+    expect(printed).toContain(`open ${name} --lab ${lab}\n`);
     await using opened = await open(name, '--lab', lab);
-    expect(opened.text).toContain('Other users of this machine can reach');
+    expect(opened.text).not.toContain('other users');
     expect(await opened.read(`${name}_web:8080`)).toBe('note 1');
   });
 

@@ -5,9 +5,11 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { expect, test, vi } from 'vitest';
+import { execa, execaSync } from 'execa';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { listen, LOCAL } from '../../src/lab/forward/listen.ts';
 import { Relay, RELAY } from '../../src/lab/forward/relay.ts';
+import { needs } from '../support/needs.ts';
 
 /** Starts a server, and opens its port, which is taken here. */
 async function open(serve: (socket: Socket) => void) {
@@ -20,8 +22,15 @@ async function open(serve: (socket: Socket) => void) {
   const program = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(program, 'exit');
   const relay = new Relay(Duplex.from({ readable: program.stdout, writable: program.stdin }));
-  const listener = await listen(port, () => relay.dial(`${LOCAL}:${port}`));
+  const refused: (number | undefined)[] = [];
+  const listener = await listen(
+    port,
+    () => relay.dial(`${LOCAL}:${port}`),
+    (uid) => refused.push(uid),
+  );
   return {
+    listener,
+    refused,
     server,
     relay,
     exited,
@@ -73,4 +82,41 @@ test('the program in the lab ends with its input, and takes its connections alon
   lab.relay.close();
   expect(await lab.exited).toEqual([0, null]);
   await closed;
+});
+
+describe('another user of the machine', needs('root'), () => {
+  const USER = 4711;
+  const ASK = `import socket, sys
+with socket.create_connection((sys.argv[1], sys.argv[2])) as server: print(server.recv(99).decode())`;
+  const askAs = async (uid: number, port: number, host = LOCAL): Promise<string> =>
+    (await execa('python3', ['-c', ASK, host, String(port)], { uid, cwd: '/', reject: false })).stdout;
+
+  test('is turned away before anything reaches the lab, and root is served', async () => {
+    const served = vi.fn((socket: Socket) => socket.end('rows'));
+    using lab = await open(served);
+    expect(lab.listener.servesEveryone).toBe(false);
+    expect(await askAs(USER, lab.listener.port)).toBe('');
+    expect(lab.refused).toEqual([USER]);
+    expect(served).not.toHaveBeenCalled();
+    expect(await askAs(0, lab.listener.port)).toBe('rows');
+  });
+
+  test('is served after starting the command with sudo, also with a socket of IPv6', async () => {
+    vi.stubEnv('SUDO_UID', String(USER));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    using lab = await open((socket) => socket.end('rows'));
+    expect(await askAs(USER, lab.listener.port)).toBe('rows');
+    expect(await askAs(USER, lab.listener.port, `::ffff:${LOCAL}`)).toBe('rows');
+    expect(await askAs(USER + 1, lab.listener.port)).toBe('');
+  });
+
+  test('does not pass for root by closing the socket right after a statement', async () => {
+    const served = vi.fn();
+    using lab = await open(served);
+    const send = `import socket; s = socket.create_connection(('${LOCAL}', ${lab.listener.port})); s.send(b'delete'); s.close()`;
+    // Blocks this process, so the socket is closed before the listener sees it.
+    execaSync('python3', ['-c', send], { uid: USER, cwd: '/' });
+    await vi.waitFor(() => expect(lab.refused).toEqual([undefined]), 10_000);
+    expect(served).not.toHaveBeenCalled();
+  });
 });

@@ -4,8 +4,8 @@ import type { KeptRequest } from '../open/find-kept.ts';
 import { engineOption } from './options.ts';
 
 const more = `
-It opens each published port, and each port in a Traefik label, on 127.0.0.1. Other users of
-this machine can reach them until you press Ctrl-C.
+It opens each published port, and each port in a Traefik label, on 127.0.0.1. On Linux, they
+serve only you and root. Ctrl-C closes them.
 
 Examples:
   swarm-drill open shop              opens what the last \`run shop --keep\` has kept

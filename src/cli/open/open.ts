@@ -1,6 +1,6 @@
 // Opens the application of a kept drill for a browser on this machine, until Ctrl-C.
 import type { Duplex } from 'node:stream';
-import { listen, LOCAL } from '../../lab/forward/listen.ts';
+import { listen, LOCAL, SERVES_EVERYONE } from '../../lab/forward/listen.ts';
 import { type LabPort, Relays } from '../../lab/forward/relays.ts';
 import { speaksOtherProtocol, webSchemeOf } from '../../pipeline/verify/expect/proposal.ts';
 import { AsyncDisposableStack, withResolvers } from '../../support/backports/backports.ts';
@@ -31,10 +31,15 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
 
   await using listeners = new AsyncDisposableStack();
   const lines = new Map<LabPort, string>();
+  const notes = new Set<string>();
+  const onRefused = refusalPrinter();
   // Published ports have the first claim to their numbers.
   for (const port of ports.toSorted((a, b) => Number(!a.published) - Number(!b.published))) {
     const usual = port.published?.port ?? port.target;
-    const { port: local } = listeners.use(await listen(usual, dialer(relays, port)));
+    const { port: local, servesEveryone } = listeners.use(
+      await listen(usual, dialer(relays, port), onRefused),
+    );
+    if (servesEveryone) notes.add(SERVES_EVERYONE);
     lines.set(port, `${urlOf(port, local)}${local === usual ? '' : `  (port ${usual} is not free here)`}`);
   }
   const width = Math.max(...ports.map((port) => nameOf(port).length));
@@ -42,7 +47,7 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
     [
       `The services of the drill ${drill.name} (lab ${drill.lab}) are available at:`,
       ...ports.map((port) => `  ${nameOf(port).padEnd(width)}  ${lines.get(port)}`),
-      'Other users of this machine can reach the application and its data while this command runs.',
+      ...notes,
       'The application may redirect your browser to production. Check the address bar before you change anything.',
       'Press Ctrl-C to close the ports. The lab keeps running.',
     ].join('\n'),
@@ -58,6 +63,18 @@ const nameOf = ({ service, target }: LabPort): string => `${service}:${target}`;
 
 const urlOf = ({ target }: LabPort, local: number): string =>
   speaksOtherProtocol(target) ? `tcp://${LOCAL}:${local}` : `${webSchemeOf(target)}://${LOCAL}:${local}/`;
+
+/** Names each user once. A socket that was closed at once, as by a port scan, has no owner. */
+function refusalPrinter(): (uid: number | undefined) => void {
+  const printed = new Set<number | undefined>();
+  return (uid) => {
+    if (printed.has(uid)) return;
+    printed.add(uid);
+    console.error(
+      `refused a connection of ${uid === undefined ? 'an unknown user' : `the user with id ${uid}`}: only root and the user who started this command are served`,
+    );
+  };
+}
 
 /** A browser only says that the connection was closed, and tries many times: the reason is printed once. */
 function dialer(relays: Relays, port: LabPort): () => Promise<Duplex> {

@@ -1,6 +1,6 @@
 // Connects this process to the ports of services in the lab, until the drill ends.
 import type { Duplex } from 'node:stream';
-import { listen, LOCAL } from '../../../lab/forward/listen.ts';
+import { listen, LOCAL, SERVES_EVERYONE } from '../../../lab/forward/listen.ts';
 import { type LabPort, Relays } from '../../../lab/forward/relays.ts';
 import { imageReference } from '../../../lab/image/images.ts';
 import { usage } from '../../../support/errors.ts';
@@ -49,6 +49,7 @@ export class ServicePorts {
     // A client would see a relay that fails to start only as a closed connection.
     await this.#relays.reach(port);
     const listener = await listen(0, () => this.#relays.dial(port));
+    if (listener.servesEveryone && this.#urls.size === 0) console.log(SERVES_EVERYONE);
     this.#scope.defer(`close the local port of ${port.service}`, async () => listener[Symbol.dispose]());
     return `${webSchemeOf(port.target)}://${LOCAL}:${listener.port}`;
   }
