@@ -36,7 +36,7 @@ RUN ln -s ../lib/node_modules/swarm-drill/entry/swarm-drill.mjs /usr/local/bin/s
  && install -d -m 1777 /home/swarm-drill
 ENV HOME=/home/swarm-drill SWARM_DRILL_IN_IMAGE=1
 USER nobody
-# A drill of a Compose project refuses an engine that runs other containers. With this label, it does not count its own.
+# Drills keep off an engine that has other people's containers. This label marks the image's containers as swarm-drill's own.
 LABEL swarm-drill.tool=""
 ENTRYPOINT ["tini", "-s", "--", "sh", "/usr/local/lib/node_modules/swarm-drill/entry/container.sh"]
 CMD ["--help"]

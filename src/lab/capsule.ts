@@ -5,12 +5,19 @@ import { join } from 'node:path';
 import { seconds } from '../support/clock.ts';
 import { DrillError } from '../support/errors.ts';
 import { waitUntil } from '../support/poll.ts';
+import { runProgram } from '../support/program/command.ts';
 import { lastLine } from '../support/program/command-reason.ts';
 import { cgroupOf, removeLab } from './embedded-homes.ts';
 import { connect, unreachableReason } from './engine/connect.ts';
 import { layersDirectory } from './unpacked/records.ts';
 
 const CAPSULE = join(import.meta.dirname, 'capsule.sh');
+
+export const NAMESPACES = ['mount', 'pid', 'net', 'ipc', 'uts'];
+const UNSHARE = [...NAMESPACES.map((kind) => `--${kind}`), '--fork'];
+
+/** @throws DrillError if this process may not create them */
+export const tryNamespaces = (): Promise<unknown> => runProgram('unshare', [...UNSHARE, 'true']);
 
 export type Capsule = Awaited<ReturnType<typeof startCapsule>>;
 
@@ -19,10 +26,10 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
   const socketDirectory = join(home, 'socket');
   await mkdir(socketDirectory, { recursive: true });
   const name = cgroupOf(home);
-  const namespaces = ['--mount', '--pid', '--net', '--ipc', '--uts', '--fork', '--kill-child=KILL'];
   const inside = [
     'unshare',
-    ...namespaces,
+    ...UNSHARE,
+    '--kill-child=KILL',
     'sh',
     CAPSULE,
     rootfs,

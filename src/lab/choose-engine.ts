@@ -1,52 +1,84 @@
-// Which engine a run uses: the named one, else one that answers on this machine and is not production's, else an embedded lab.
-import { DrillError } from '../support/errors.ts';
-import { embeddedObstacle } from './embedded.ts';
+// Chooses the engine of a run. Drills start privileged containers, so they keep off an engine that is in use unless its owner consents.
+import { DrillError, reasonOf } from '../support/errors.ts';
+import { commandLine } from '../support/program/shell.ts';
+import { ALLOW_ENGINE, answerFile, findConsent, rememberAnswer } from './consent.ts';
+import { embeddedObstacle, findEmbeddedObstacle } from './embedded.ts';
+import { describeUse, isInSwarm } from './engine-use.ts';
+import type { EngineInfo } from './engine/api.ts';
 import { connect } from './engine/connect.ts';
 import { isEmbedded, namedEngine } from './engine/contexts.ts';
-import { findEngine, openEndpoint } from './engine/endpoint.ts';
+import { findEngine, openEndpoint, requireAnswer } from './engine/endpoint.ts';
 import { howToReach } from './engine/reach.ts';
-import { isNamed } from './image/images.ts';
-import type { LabOptions } from './lab.ts';
-import { RUN_LABEL, TOOL_LABEL } from './labels.ts';
 
-export type ChosenEngine =
-  { readonly kind: 'embedded' } | { readonly kind: 'named' | 'found'; readonly address: string };
-
-interface Wanted {
-  readonly engine?: string | undefined;
-  readonly images?: LabOptions['images'];
-  /** Default: whether one of the images is of a Compose project. */
-  readonly isForProject?: boolean;
+export interface EngineInUse {
+  readonly address: string;
+  readonly info: EngineInfo;
+  /** E.g. `the engine at … is in use (it is part of a swarm)`. */
+  readonly reason: string;
 }
 
-/** @throws DrillError `no-engine` with what was tried; `engine-in-use` */
-export async function chooseEngine({
-  engine,
-  images = [],
-  isForProject = images.some((image) => isNamed(image) && image.isOfProject === true),
-}: Wanted): Promise<ChosenEngine> {
-  const named = namedEngine(engine);
+export type ChosenEngine =
+  | { readonly kind: 'embedded'; readonly insteadOf?: EngineInUse }
+  | { readonly kind: 'engine'; readonly address: string };
+
+/** An engine in use, without consent, and without the embedded lab to take its place. */
+export interface RefusedEngine extends EngineInUse {
+  readonly kind: 'refused';
+  /** False for a swarm, and after the answer no. */
+  readonly mayAsk: boolean;
+  /** Why the embedded lab can't take its place. Undefined if a variable names the engine: nothing takes the place of that one. */
+  readonly obstacle: string | undefined;
+}
+
+/** The person at the terminal. */
+export interface Owner {
+  readonly confirm: (question: string) => Promise<boolean>;
+  readonly tell: (text: string) => void;
+}
+
+/**
+ * Returns an engine for each `--engine`, or one if there is none. It changes nothing on an engine.
+ * @throws DrillError `no-engine` with what was tried; `engine-in-use`
+ */
+export async function chooseEngines(options: readonly string[], owner?: Owner): Promise<ChosenEngine[]> {
+  const named = options.length > 0 ? [...new Set(options)] : [undefined];
+  return Promise.all(named.map((option) => chooseEngine(option, owner)));
+}
+
+/** As `chooseEngines`, for one. */
+export async function chooseEngine(option?: string, owner?: Owner): Promise<ChosenEngine> {
+  const choice = await previewEngine(option);
+  if (choice.kind !== 'refused') return choice;
+  if (!owner || !choice.mayAsk) throw refusalOf(choice);
+  const { address, info, reason } = choice;
+  owner.tell(
+    `swarm-drill: ${reason}. Drills start privileged containers, and share the disk and memory of the machine "${info.Name}". Answer no if it runs production.`,
+  );
+  const isAllowed = await owner.confirm('Allow drills on this engine from now on?');
+  await rememberAnswer(info, isAllowed).catch((error: unknown) =>
+    owner.tell(`the answer counts only for this run, because it can't be saved: ${reasonOf(error)}`),
+  );
+  if (!isAllowed) throw refusalOf({ ...choice, mayAsk: false });
+  return { kind: 'engine', address };
+}
+
+/** Returns what a run would choose before it asks anybody. @param option from `--engine` @throws DrillError `no-engine` */
+export async function previewEngine(option?: string): Promise<ChosenEngine | RefusedEngine> {
+  const named = namedEngine(option);
   const obstacle = embeddedObstacle();
-  if (named !== undefined && !isEmbedded(named)) return { kind: 'named', address: named };
-  if (named !== undefined) {
+  if (isEmbedded(named)) {
     if (obstacle === undefined) return { kind: 'embedded' };
     throw new DrillError(`the embedded lab (swarm-drill's own Docker engine) can't start: ${obstacle}`, {
       code: 'no-engine',
       hint: 'Run as root on Debian or Ubuntu, or pass a throwaway Docker engine with --engine.',
     });
   }
+  // The option is consent. A variable is not: it may be left over from other work.
+  if (option !== undefined) return { kind: 'engine', address: option };
+  if (named !== undefined) return judgeEngine(named, { isDetected: false });
   const { host, tried } = await findEngine();
-  const others = host !== undefined && isForProject ? await listOfOthers(host) : [];
-  if (host !== undefined && others.length === 0) return { kind: 'found', address: host };
+  if (host !== undefined) return judgeEngine(host, { isDetected: true });
   if (obstacle === undefined) return { kind: 'embedded' };
-  if (host !== undefined)
-    throw new DrillError(
-      `the engine at ${host} may be a production engine: it has ${describeOthers(others)}; swarm-drill can't start an engine of its own, because ${obstacle}`,
-      {
-        code: 'engine-in-use',
-        hint: `Run swarm-drill as root on Debian or Ubuntu, so that it can start an engine of its own. Or use an engine on another machine: --engine ssh://user@host. To allow drills to start privileged containers on this engine anyway, pass --engine ${host}.`,
-      },
-    );
   throw new DrillError(
     `no Docker engine to drill on: ${tried.join('; ')}; swarm-drill can't start an engine of its own, because ${obstacle}`,
     {
@@ -58,18 +90,40 @@ export async function chooseEngine({
   );
 }
 
-/** Returns the names of running containers that no drill has made, and of stopped ones of a project: a backup job may have stopped it. */
-async function listOfOthers(address: string): Promise<string[]> {
+async function judgeEngine(
+  address: string,
+  { isDetected }: { readonly isDetected: boolean },
+): Promise<ChosenEngine | RefusedEngine> {
   await using endpoint = await openEndpoint(address);
-  const containers = await connect(endpoint.host).containers.list({ all: true });
-  return containers
-    .filter(({ Labels }) => !(RUN_LABEL in Labels || TOOL_LABEL in Labels))
-    .filter(
-      ({ State, Labels }) =>
-        !['exited', 'created', 'dead'].includes(State) || 'com.docker.compose.project' in Labels,
-    )
-    .map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
+  await requireAnswer(address, endpoint.host);
+  const engine = connect(endpoint.host);
+  const info = await engine.info();
+  const use = await describeUse(engine, info);
+  if (use === undefined) return { kind: 'engine', address };
+  const consent = await findConsent(address, info);
+  if (consent === true) return { kind: 'engine', address };
+  const variable = process.env['DOCKER_HOST'] ? 'DOCKER_HOST' : 'DOCKER_CONTEXT';
+  const reason = `the engine at ${address}${isDetected ? '' : `, from ${variable},`} is in use (${use})`;
+  const obstacle = isDetected ? await findEmbeddedObstacle() : undefined;
+  if (isDetected && obstacle === undefined) return { kind: 'embedded', insteadOf: { address, info, reason } };
+  return { kind: 'refused', address, info, reason, obstacle, mayAsk: consent === undefined };
 }
 
-const describeOthers = ([first, ...more]: readonly string[]): string =>
-  `the container "${first}"${more.length > 0 ? ` and ${more.length} more` : ''}`;
+/** Returns the error that stops the run, with the ways to go on. */
+export function refusalOf({ address, info, reason, obstacle, mayAsk }: RefusedEngine): DrillError {
+  const noLab =
+    obstacle === undefined ? '' : `; swarm-drill can't start an engine of its own, because ${obstacle}`;
+  const elsewhere =
+    obstacle === undefined
+      ? 'Unset the variable, or select a spare engine with --engine.'
+      : 'Select a spare engine with --engine ssh://user@host, or run as root on a Debian or Ubuntu host.';
+  const hint = [
+    elsewhere,
+    `If this engine is not production's, pass ${commandLine(['--engine', address])}, or set ${ALLOW_ENGINE}=${info.ID} in a scheduled job.`,
+    ...(mayAsk || isInSwarm(info) ? [] : [`To be asked again, delete ${answerFile(info)}.`]),
+  ];
+  return new DrillError(`${reason}, and drills start privileged containers${noLab}`, {
+    code: 'engine-in-use',
+    hint: hint.join(' '),
+  });
+}

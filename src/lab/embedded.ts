@@ -5,9 +5,10 @@ import { utimes } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import { reasonOf } from '../support/errors.ts';
+import { runProgram } from '../support/program/command.ts';
 import { isInImage } from '../support/project.ts';
 import { writeAtomically } from '../support/write-file.ts';
-import { startCapsule } from './capsule.ts';
+import { startCapsule, tryNamespaces } from './capsule.ts';
 import { createHome, KEPT, removeLab, sweepEmbedded } from './embedded-homes.ts';
 import { debianImage } from './image/debian.ts';
 import { nodeRecipe, nodeRecipeOf, nodeRole } from './image/engine-versions.ts';
@@ -15,10 +16,12 @@ import { isTested, ENGINE_VERSIONS, type TestedVersion } from '../support/engine
 import { builtFrom, isNamed, isRecipe, localReference, toolsRecipe } from './image/images.ts';
 import { pullUntested } from './image/untested-versions.ts';
 import { ownerOf } from './labels.ts';
-import type { ImageFact, ImageRecipe, Lab, LabOptions, MissingEngine } from './lab.ts';
-import { factsOf, findImages, importOf } from './named/find.ts';
-import { hostSource } from './named/sources.ts';
+import type { ImageFact, ImageRecipe, Lab, LabOptions, MissingEngine, StoppableOptions } from './lab.ts';
+import { factsOf, findImages, type ImageSource, importOf } from './named/find.ts';
+import { hostSource, sourceBeside } from './named/sources.ts';
 import { inTemplate } from './prepare.ts';
+import { progress } from './progress.mjs';
+import { untilStopped } from './stopping.ts';
 import { filesOf, LAYERS_MOUNT, linkImages } from './unpacked/data-root.ts';
 import { isUnpacked, provideImages } from './unpacked/provide.ts';
 import type { Unpackable, UnpackedImage } from './unpacked/records.ts';
@@ -33,22 +36,51 @@ export function embeddedObstacle(): string | undefined {
   return process.getuid?.() === 0 ? undefined : 'it needs root (namespaces, mounts, cgroups)';
 }
 
-/** @throws DrillError; nothing is left of the lab then */
-export async function openEmbedded(options: LabOptions): Promise<Lab> {
-  const { keep = false } = options;
+/** As `embeddedObstacle`, and it also tries what root may lack: in a container, or on another distribution. */
+export async function findEmbeddedObstacle(): Promise<string | undefined> {
+  const obstacle = embeddedObstacle();
+  if (obstacle !== undefined) return obstacle;
+  const succeeds = (running: Promise<unknown>): Promise<boolean> =>
+    running.then(
+      () => true,
+      () => false,
+    );
+  if (!(await succeeds(tryNamespaces()))) return 'this process may not create namespaces';
+  const builders = ['mmdebstrap', 'apt-get'].map((program) => runProgram(program, ['--version']));
+  return (await succeeds(Promise.any(builders)))
+    ? undefined
+    : 'it needs mmdebstrap, a package of Debian and Ubuntu';
+}
+
+/**
+ * @param insteadOf the engine that the drills keep off; they get the images that it has
+ * @throws DrillError; nothing is left of the lab then
+ */
+export async function openEmbedded(
+  options: StoppableOptions,
+  insteadOf?: { readonly address: string; readonly reason: string },
+): Promise<Lab> {
+  const { keep = false, signal } = options;
+  if (insteadOf)
+    progress(`${insteadOf.reason}, so the drills run in the embedded lab, swarm-drill's own engine`);
   await sweepEmbedded();
-  const { versions, untested, ofNodes, named, missingEngines } = await gatherImages(options);
+  const source = insteadOf ? sourceBeside(insteadOf.address) : hostSource;
+  const { versions, untested, ofNodes, named, missingEngines } = await untilStopped(signal, () =>
+    gatherImages(options, source),
+  );
   // The vault runs on the lab's engine, its clients in the nodes.
   const ofLab = [nodeRecipe, toolsRecipe, ...versions.map(nodeRecipeOf)];
   const home = await createHome(`${process.pid}-${randomBytes(3).toString('hex')}`);
   const data = join(home, 'data');
   const loads = new Map([...ofLab, ...ofNodes].map((recipe) => [localReference(recipe), loadOf(recipe)]));
-  const unpacked = await provideImages(home, [...loads.values(), ...untested.loads, ...named.loads]).catch(
-    async (error: unknown) => {
-      await removeLab(home);
-      throw error;
-    },
-  );
+  const unpacked = await provideImages(
+    home,
+    [...loads.values(), ...untested.loads, ...named.loads],
+    signal,
+  ).catch(async (error: unknown) => {
+    await removeLab(home);
+    throw error;
+  });
   const imageOf = (recipe: ImageRecipe) => unpacked.get(localReference(recipe)) as UnpackedImage;
   const imagesOf = (some: readonly Unpackable[]): UnpackedImage[] =>
     some.flatMap(({ images }) => images.flatMap((one) => unpacked.get(one.reference) ?? []));
@@ -81,8 +113,8 @@ export async function openEmbedded(options: LabOptions): Promise<Lab> {
     ...factsOf({ images }, named),
     missingEngines,
     async [Symbol.asyncDispose]() {
-      // The day for which it is kept starts now.
-      if (keep) return utimes(join(home, KEPT), new Date(), new Date());
+      // The day for which it is kept starts now. A lab that was stopped before its first drill has nothing to keep.
+      if (keep && !signal.aborted) return utimes(join(home, KEPT), new Date(), new Date());
       await capsule.kill();
       await removeLab(home);
     },
@@ -92,12 +124,12 @@ export async function openEmbedded(options: LabOptions): Promise<Lab> {
 const loadOf = (recipe: ImageRecipe): Unpackable => importOf({ reference: localReference(recipe) }, recipe);
 
 /** Pulls and builds what the cache lacks, while other runs may unpack their images. */
-async function gatherImages({ images, engineVersions = [], onMissing }: LabOptions) {
+async function gatherImages({ images, engineVersions = [], onMissing }: LabOptions, source: ImageSource) {
   const ofNodes = [toolsRecipe, ...inTemplate(images.filter(isRecipe))];
   const [{ available, missing }, untested, named] = await Promise.all([
     buildEngineVersions(engineVersions.filter(isTested)),
     pullUntested(engineVersions, hostSource),
-    findImages(images.filter(isNamed), hostSource),
+    findImages(images.filter(isNamed), source),
   ]);
   onMissing?.(named.missing);
   for (const built of await Promise.allSettled([nodeRecipe, ...ofNodes].map(build)))

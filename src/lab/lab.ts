@@ -59,8 +59,6 @@ export interface MissingEngine {
 export interface Lab extends LabFacts, AsyncDisposable {}
 
 export interface LabOptions {
-  /** From --engine, in the form of DOCKER_HOST. Default: an engine that is found. */
-  readonly engine?: string | undefined;
   /** Whether the lab outlives this process. */
   readonly keep?: boolean;
   /** Images that the drills need beyond those of nodes and helpers. */
@@ -71,7 +69,11 @@ export interface LabOptions {
   readonly onMissing?: (missing: readonly MissingImage[]) => void;
   /** Called with what is being prepared when it takes a while. */
   readonly progress?: (doing: string) => void;
+  /** Stops the preparation, which then removes what it has begun. */
+  readonly signal?: AbortSignal;
 }
+
+export type StoppableOptions = LabOptions & { readonly signal: AbortSignal };
 
 /** An image by its name in a compose file. Nodes have it without the digest, which `docker save` loses; the digest is verified at the source. */
 export interface NamedImage {
@@ -84,8 +86,6 @@ export interface NamedImage {
   readonly archives?: readonly string[];
   /** E.g. `linux/amd64`. The machine has to emulate another processor. Default: that of the nodes. */
   readonly platform?: string;
-  /** Whether a project of `docker compose` needs it. The engine that is found on such a machine is often production's. Default false. */
-  readonly isOfProject?: boolean;
   /** For an image that a project builds: the engine of this machine may have it, and a registry only if it `mayBePulled`. Default: not built. */
   readonly built?: { readonly mayBePulled: boolean };
   /** Whether the drill can start without it: it builds the image then, or needs it only for such a build. Default false. */

@@ -1,60 +1,45 @@
 // Opens the engine for drills, with the images that they need.
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import type { Engine } from './engine/engine.ts';
-import { DrillError } from '../support/errors.ts';
 import { sweepPrivateFolders } from '../support/private-folder.ts';
 import { openEmbedded } from './embedded.ts';
-import { connect, unreachableReason } from './engine/connect.ts';
-import { openEndpoint } from './engine/endpoint.ts';
-import { howToReach } from './engine/reach.ts';
+import type { EngineInfo } from './engine/api.ts';
+import { connect } from './engine/connect.ts';
+import { openEndpoint, requireAnswer } from './engine/endpoint.ts';
 import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
 import { nodeRecipe } from './image/engine-versions.ts';
 import { imageReference, isNamed, isRecipe, toolsRecipe } from './image/images.ts';
 import { pullUntested } from './image/untested-versions.ts';
-import type { Lab, LabOptions } from './lab.ts';
+import type { Lab, LabOptions, StoppableOptions } from './lab.ts';
 import { factsOf, findImages } from './named/find.ts';
 import { engineSource } from './named/sources.ts';
 import { prepare } from './prepare.ts';
 import { withProgress } from './progress.mjs';
 import { requireFit } from './settings.ts';
 import { sweep } from './sweep.ts';
-import { chooseEngine } from './choose-engine.ts';
+import { untilStopped } from './stopping.ts';
+import { chooseEngine, type ChosenEngine } from './choose-engine.ts';
 import { probeKernel } from './kernel.ts';
 
-/** @throws DrillError as `chooseEngine`; `engine-in-swarm`; `no-image` */
-export const openLab = ({ progress = () => {}, ...options }: LabOptions): Promise<Lab> =>
-  withProgress(progress, () => findLab(options));
+/** Chooses an engine without asking anybody, and opens it. @throws DrillError as `chooseEngine` and `openLabs` */
+export const openLab = async ({
+  engine,
+  ...options
+}: LabOptions & { readonly engine?: string | undefined }): Promise<Lab> =>
+  openChosen(await chooseEngine(engine), options);
 
-async function findLab(options: LabOptions): Promise<Lab> {
-  await sweepPrivateFolders();
-  const chosen = await chooseEngine(options);
-  await using opened = new AsyncDisposableStack();
-  const lab = opened.use(
-    chosen.kind === 'embedded'
-      ? await openEmbedded(options)
-      : await openEngine(chosen.address, options, { isFound: chosen.kind === 'found' }),
-  );
-  const kernel = await probeKernel(connect(lab.host), imageReference(lab, toolsRecipe.role));
-  opened.move();
-  return { ...lab, kernel };
-}
-
-/** Opens a lab on each engine, or on one that is found if none is named. Closes all if one fails. @throws as `openLab` */
+/** Opens a lab on each engine. Closes all if one fails. @throws DrillError `no-engine`, `no-image`; the reason of `signal` */
 export async function openLabs(
-  engines: readonly string[],
-  { progress = () => {}, ...options }: Omit<LabOptions, 'engine'>,
+  engines: readonly ChosenEngine[],
+  { progress = () => {}, ...options }: LabOptions,
 ): Promise<AsyncDisposable & { readonly labs: readonly Lab[] }> {
-  const several = engines.length > 1;
-  const named = engines.length > 0 ? [...new Set(engines)] : [undefined];
+  const prefixOf = (engine: ChosenEngine): string =>
+    engines.length > 1 ? `${engine.kind === 'engine' ? engine.address : engine.kind}: ` : '';
   await using opened = new AsyncDisposableStack();
-  const opening = named.map(async (engine) =>
+  const opening = engines.map(async (engine) =>
     opened.use(
-      await openLab({
-        ...options,
-        engine,
-        progress: (doing) => progress(several ? `${engine}: ${doing}` : doing),
-      }),
+      await openChosen(engine, { ...options, progress: (doing) => progress(prefixOf(engine) + doing) }),
     ),
   );
   // Labs that are still opening when one fails must be closed, too.
@@ -64,27 +49,51 @@ export async function openLabs(
   return { labs, [Symbol.asyncDispose]: () => held.disposeAsync() };
 }
 
-/** @param options.isFound nobody named the engine */
-async function openEngine(
-  address: string,
-  { images, engineVersions = [], onMissing }: LabOptions,
-  { isFound = false } = {},
+function openChosen(
+  chosen: ChosenEngine,
+  { progress = () => {}, signal = new AbortController().signal, ...rest }: LabOptions,
 ): Promise<Lab> {
+  const options = { ...rest, signal };
+  return withProgress(progress, async () => {
+    await sweepPrivateFolders();
+    await using opened = new AsyncDisposableStack();
+    const lab = opened.use(
+      chosen.kind === 'embedded'
+        ? await openEmbedded(options, chosen.insteadOf)
+        : await openEngine(chosen.address, options),
+    );
+    const kernel = await probeKernel(connect(lab.host), imageReference(lab, toolsRecipe.role));
+    signal.throwIfAborted();
+    opened.move();
+    return { ...lab, kernel };
+  });
+}
+
+async function openEngine(address: string, options: StoppableOptions): Promise<Lab> {
   await using opened = new AsyncDisposableStack();
   const { host } = opened.use(await openEndpoint(address));
   await requireAnswer(address, host);
   const engine = connect(host);
-  if (isFound && (await isInSwarm(engine)))
-    throw new DrillError(
-      `the auto-detected Docker engine (${address}) is part of a swarm, and may be a production engine`,
-      {
-        code: 'engine-in-swarm',
-        hint: 'Drills start privileged containers, so they do not use this engine unless you select it. If it is safe to run drills there, select the engine with --engine or DOCKER_HOST.',
-      },
-    );
   const info = await engine.info();
   requireFit(address, info);
   await sweep(engine, { all: false });
+  const prepared = await untilStopped(options.signal, () => provideImages(engine, info, options));
+  const held = opened.move();
+  return {
+    host,
+    address,
+    kind: 'engine',
+    description: `Docker ${info.ServerVersion} on ${info.OperatingSystem}; each drill on its own internal network, without a route out`,
+    ...prepared,
+    [Symbol.asyncDispose]: () => held.disposeAsync(),
+  };
+}
+
+async function provideImages(
+  engine: Engine,
+  info: EngineInfo,
+  { images, engineVersions = [], onMissing }: LabOptions,
+): Promise<Pick<Lab, 'template' | 'images' | 'missingImages' | 'missingEngines'>> {
   const source = engineSource(engine, info);
   const workloads = images.filter(isRecipe);
   const lacking = findUnavailable(engine, info, [nodeRecipe, toolsRecipe, ...workloads]);
@@ -95,38 +104,11 @@ async function openEngine(
     if (unavailable.length > 0) throw unavailableError(unavailable, missing);
     onMissing?.(missing);
   });
-  const prepared = await prepare(engine, {
-    workloads,
-    named: named.loads,
-    engineVersions,
-  });
+  const prepared = await prepare(engine, { workloads, named: named.loads, engineVersions });
   const untested = await pullUntested(engineVersions, source);
-  const { ServerVersion, OperatingSystem } = info;
-  const held = opened.move();
   return {
-    host,
-    address,
-    kind: 'engine',
-    description: `Docker ${ServerVersion} on ${OperatingSystem}; each drill on its own internal network, without a route out`,
     template: prepared.template,
     ...factsOf({ images: [...prepared.images, ...untested.images] }, named),
     missingEngines: [...prepared.missingEngines, ...untested.missing],
-    [Symbol.asyncDispose]: () => held.disposeAsync(),
   };
-}
-
-/** Also true if the swarm is locked or fails to start. */
-export const isInSwarm = async (engine: Engine): Promise<boolean> =>
-  (await engine.info()).Swarm.LocalNodeState !== 'inactive';
-
-/** @throws DrillError `no-engine` */
-export async function requireAnswer(address: string, host: string): Promise<void> {
-  const reason = await unreachableReason(connect(host));
-  if (reason === undefined) return;
-  throw new DrillError(`the engine at ${address} does not answer: ${reason}`, {
-    code: 'no-engine',
-    hint:
-      howToReach(reason) ??
-      'Start the engine, or correct its address in --engine, DOCKER_HOST or DOCKER_CONTEXT. To let swarm-drill find an engine itself, set none of them.',
-  });
 }

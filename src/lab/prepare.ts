@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Engine } from './engine/engine.ts';
+import { orAborted } from '../support/abort.ts';
 import { seconds } from '../support/clock.ts';
 import { DrillError, labFailure, reasonOf, usage } from '../support/errors.ts';
 import { withLock } from '../support/lock.mjs';
@@ -24,6 +25,7 @@ import { CACHE_LABEL, OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
 import type { ImageFact, ImageRecipe, LabFacts, MissingEngine, EngineVersion } from './lab.ts';
 import { type ImageLoad, importOf } from './named/find.ts';
 import { progress } from './progress.mjs';
+import { withCleanup } from './stopping.ts';
 import { noteUse } from './uses.ts';
 import { loadAll } from './named/load.ts';
 import { saveImage } from './named/save.ts';
@@ -73,7 +75,9 @@ export async function prepare(
       async () => {
         if (await isWhole(engine, template)) return;
         progress('unpacking the workload images once, for all nodes');
-        await makeTemplate(engine, template, reference, [...loads, ...named]);
+        await withCleanup((signal) =>
+          makeTemplate(engine, template, reference, [...loads, ...named], signal),
+        );
       },
       { waiting: () => progress('waiting for another swarm-drill that is unpacking the workload images') },
     );
@@ -96,6 +100,7 @@ async function makeTemplate(
   template: string,
   nodeImage: string,
   loads: readonly TemplateLoad[],
+  signal: AbortSignal,
 ): Promise<void> {
   await ignoreNotFound(engine.volumes.remove(markerOf(template)));
   await ignoreNotFound(engine.volumes.remove(template, { force: true })).catch((cause: unknown) => {
@@ -123,18 +128,23 @@ async function makeTemplate(
   });
   try {
     await engine.containers.start(container);
-    await waitUntil(
-      'the engine that unpacks images',
-      async () => ({ done: await execInContainer(engine, container, ['docker', 'version']) }),
-      { limit: seconds(60) },
-    );
-    await loadAll(loads, (argv, input) => execInContainer(engine, container, argv, input && { input }));
-    await requireContainers(engine, container);
-    await engine.containers.stop(container, { grace: seconds(30) });
+    await orAborted(signal, () => fillTemplate(engine, container, loads));
     await engine.volumes.create({ Name: markerOf(template), Labels: { [CACHE_LABEL]: 'template' } });
   } finally {
     await engine.containers.remove(container, { keepVolumes: true }).catch(() => undefined);
+    if (!(await isWhole(engine, template))) await engine.volumes.remove(template).catch(() => undefined);
   }
+}
+
+async function fillTemplate(engine: Engine, node: string, loads: readonly TemplateLoad[]): Promise<void> {
+  await waitUntil(
+    'the engine that unpacks images',
+    async () => ({ done: await execInContainer(engine, node, ['docker', 'version']) }),
+    { limit: seconds(60) },
+  );
+  await loadAll(loads, (argv, input) => execInContainer(engine, node, argv, input && { input }));
+  await requireContainers(engine, node);
+  await engine.containers.stop(node, { grace: seconds(30) });
 }
 
 /** A node that can't start containers fails each drill, minutes later. @throws DrillError `unfit-engine` */

@@ -45,9 +45,7 @@ export async function runForVitest(files: readonly string[], reports: string): P
   };
   try {
     using checking = startTypeCheck(drills, view.print);
-    await interruption.orStopped(
-      runInLabs({ drills, history: new Map() }, { checking, jobs: 1, onEnd }, run, view, interruption),
-    );
+    await runInLabs({ drills, history: new Map() }, { checking, jobs: 1, onEnd }, run, view, interruption);
   } catch (error) {
     await recordUnstarted(drills, run, error);
   }

@@ -2,6 +2,7 @@
 // the running drills with cleanup; the second one stops immediately.
 import { dirname } from 'node:path';
 import { inheritMemories } from '../pipeline/verify/trends/memories.ts';
+import { chooseEngines } from '../lab/choose-engine.ts';
 import { missingImageNotices } from '../lab/named/missing.ts';
 import { openLabs } from '../lab/open.ts';
 import type { Drill } from '../drill/plan.ts';
@@ -11,6 +12,7 @@ import { JobRunner } from './jobs/job-runner.ts';
 import { defaultJobs, measureEngines } from './jobs/engines.ts';
 import { startAhead } from './jobs/idle-process.ts';
 import { inStartOrder } from './jobs/schedule.ts';
+import { findOwner } from '../terminal/confirm.ts';
 import { reportError } from '../terminal/exit-codes.ts';
 import { requireStartable } from './select/drill-files.ts';
 import type { Selection } from './select/selection.ts';
@@ -77,7 +79,7 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   const accounting = once(() => inBackground(() => accountFor(ofProject, run.directory)));
   const inLabs = { ...request, checking, onReady: () => void accounting() };
   try {
-    await interruption.orStopped(runInLabs(selection, inLabs, run, view, interruption));
+    await runInLabs(selection, inLabs, run, view, interruption);
     for (const line of await interruption.orStopped(accounting())) print(line);
   } catch (error) {
     reportError(error);
@@ -113,7 +115,10 @@ async function noneStarts(drills: readonly Drill[], checking: TypeCheck | undefi
   return new Promise(() => undefined);
 }
 
-/** Opens the labs, runs the drills there, and removes what they left. A drill that can't start has a journal that says why. */
+/**
+ * Opens the labs, runs the drills there, and removes what they left. A drill that can't start has a journal that says why.
+ * @throws DrillError `stopped` after a signal that came before the first drill, once the labs are cleaned up
+ */
 export async function runInLabs(
   { drills: selected, history }: Selection,
   { checking, ...request }: LabRequest,
@@ -126,12 +131,15 @@ export async function runInLabs(
   using early = selected.some(({ plan }) => plan.hasFilesInBackup)
     ? startAhead({ isForStored: true })
     : undefined;
-  let drills = await findReady(selected, run, print);
+  let drills = await interruption.orStopped(findReady(selected, run, print));
   using ahead =
     early ?? startAhead({ isForStored: drills.some(({ plan }) => plan.kind === 'stored-backup') });
   request.onReady?.();
+  const { signal } = interruption;
+  const chosen = await interruption.orStopped(chooseEngines(run.engines ?? [], findOwner(signal)));
   const preparing = showPreparing(print);
-  await using opened = await openLabs(run.engines ?? [], {
+  await using opened = await openLabs(chosen, {
+    signal,
     keep: run.keep,
     images: drills.flatMap(({ plan }) => plan.images ?? []),
     engineVersions: requiredEngineVersions(drills, run.engineVersion),
@@ -141,9 +149,10 @@ export async function runInLabs(
   for (const lab of opened.labs)
     for (const notice of [...versionNotices(drills, run.engineVersion, lab), ...missingImageNotices(lab)])
       view.print(notice);
-  await checking?.passed.catch(async (error: unknown) => {
+  const checked = checking?.passed.catch(async (error: unknown) => {
     drills = await withoutMistyped(drills, error, run, print);
   });
+  if (checked) await interruption.orStopped(checked);
   const engines = await measureEngines(opened.labs, drills, request.jobs);
   const jobs = Math.min(request.jobs ?? defaultJobs(engines), drills.length);
   const runner = new JobRunner({

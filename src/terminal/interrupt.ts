@@ -1,6 +1,6 @@
 // Ctrl-C: the first one stops gracefully, the second one immediately.
 import { orAborted } from '../support/abort.ts';
-import { labFailure } from '../support/errors.ts';
+import { type DrillError, labFailure } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';
 import { EXIT } from './exit-codes.ts';
 import type { LineView } from './line-view.ts';
@@ -20,6 +20,9 @@ interface Stoppable {
   kill(): void;
 }
 
+export const stoppedEarly = (): DrillError =>
+  labFailure('stopped before a drill started', { code: 'stopped' });
+
 /** What the signals do to a run, before and while its drills run. */
 export class Interruption implements InterruptHandlers {
   readonly #view: LineView;
@@ -29,6 +32,11 @@ export class Interruption implements InterruptHandlers {
 
   constructor(view: LineView) {
     this.#view = view;
+  }
+
+  /** Fires only before the drills start. */
+  get signal(): AbortSignal {
+    return this.#early.signal;
   }
 
   /** Waits for `work`, which no longer matters once the run is stopped. @throws DrillError `stopped`, also what `work` does */
@@ -43,8 +51,10 @@ export class Interruption implements InterruptHandlers {
   }
 
   readonly stopGracefully = (): void => {
-    if (!this.#runner)
-      return this.#early.abort(labFailure('stopped before a drill started', { code: 'stopped' }));
+    if (!this.#runner) {
+      this.#view.print('stopping: cleaning up; press Ctrl-C again to stop immediately');
+      return this.#early.abort(stoppedEarly());
+    }
     this.#view.print(
       'stopping: collecting logs, cleaning up and writing the report; press Ctrl-C again to stop immediately',
     );

@@ -11,7 +11,6 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { connect, unreachableReason, engineEnvironment } from '../../src/lab/engine/connect.ts';
 import { currentContext, namedEngine } from '../../src/lab/engine/contexts.ts';
 import { findEngine, openEndpoint } from '../../src/lab/engine/endpoint.ts';
-import { openLab } from '../../src/lab/open.ts';
 import type { DrillError } from '../../src/support/errors.ts';
 import { needs } from '../support/needs.ts';
 
@@ -193,35 +192,3 @@ test('an ssh host that can’t be reached is not an engine, and the hint is a co
     hint: expect.stringContaining('ssh -l root -p 2222 two docker version') as string,
   });
 });
-
-test.for([
-  ['active', true],
-  ['locked', true],
-  ['inactive', false],
-] as const)(
-  'an engine that was found is refused in a swarm, unless it is named: %s',
-  async ([state, isRefused]) => {
-    const socket = join(config, 'engine.sock');
-    const server = createHttpServer((request, response) => {
-      response.setHeader('content-type', 'application/json');
-      // After this question the engine would be used: here it has no images.
-      if (!/\/(_ping|info)\b/.test(request.url ?? '')) response.statusCode = 418;
-      response.end(JSON.stringify({ message: 'used', Swarm: { LocalNodeState: state } }));
-    });
-    await new Promise<void>((done) => server.listen(socket, done));
-    await createContext('production', { Host: `unix://${socket}` });
-    await writeFile(join(config, 'config.json'), JSON.stringify({ currentContext: 'production' }));
-    vi.stubEnv('DOCKER_HOST', '');
-    vi.stubEnv('DOCKER_CONTEXT', '');
-    const reason = (engine?: string): Promise<string> =>
-      openLab({ images: [], engine }).then(() => 'opened', String);
-    expect(await reason()).toMatch(
-      isRefused
-        ? /the auto-detected Docker engine \(production\) is part of a swarm, and may be a production engine/
-        : /used/,
-    );
-    expect(await reason('production')).toMatch(/used/);
-    server.closeAllConnections();
-    server.close();
-  },
-);

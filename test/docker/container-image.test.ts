@@ -92,9 +92,7 @@ describe(
         `cd /home/${USER}/shop; ${inContainer('run --reports /tmp/reports')}`,
         { user: 0 },
       );
-      expect(refused.stdout + refused.stderr).toMatch(
-        /may be a production engine[^]*image does not include one/,
-      );
+      expect(refused.stdout + refused.stderr).toMatch(/is in use[^]*image does not include one/);
       expect(refused.exitCode).toBe(2);
     });
 

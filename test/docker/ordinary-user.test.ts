@@ -48,6 +48,7 @@ describe.for(['docker', 'containerd'] as const)(
         HostConfig: { Binds: ['shop_data:/data'], NetworkMode: 'shop', RestartPolicy: { Name: 'always' } },
       });
       await engine.containers.start(container);
+      host.env['SWARM_DRILL_ALLOW_ENGINE'] = (await engine.info()).ID;
       before = await host.contents();
     }, 120_000);
     afterAll(() => undo.disposeAsync(), 60_000);

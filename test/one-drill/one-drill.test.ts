@@ -8,7 +8,7 @@ import type { Report } from '../../src/pipeline/report/schema.ts';
 import { needs } from '../support/needs.ts';
 import { swarmDrill } from '../support/program.ts';
 
-const hasEngine = await chooseEngine({ images: [] }).then(
+const hasEngine = await chooseEngine().then(
   () => true,
   () => false,
 );

@@ -39,12 +39,15 @@ export class HttpServer implements AsyncDisposable {
     });
   }
 
-  /** Starts a server that answers everything with `reply`; by default with 200. */
+  /** Starts a server that answers everything with `reply`; by default with 200. @param socket a path to listen on instead of a port */
   static async start(
     reply: (request: Received, count: number) => Reply = () => ({ status: 200 }),
+    socket?: string,
   ): Promise<HttpServer> {
     const server = new HttpServer(reply);
-    await new Promise<void>((done) => server.#server.listen(0, '127.0.0.1', done));
+    await new Promise<void>((done) =>
+      server.#server.listen(socket === undefined ? { port: 0, host: '127.0.0.1' } : { path: socket }, done),
+    );
     return server;
   }
 

@@ -196,6 +196,7 @@ export class InMemoryEngine implements Engine {
   async ping(): Promise<void> {}
   async info() {
     return {
+      ID: 'in-memory',
       ServerVersion: 'in memory',
       OperatingSystem: '',
       KernelVersion: '',

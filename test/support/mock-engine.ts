@@ -8,11 +8,15 @@ interface MockSettings {
   readonly refusal?: string;
   /** More of what `docker info` shows. */
   readonly info?: object;
+  readonly containers?: readonly object[];
 }
 
 const missing = (what: string): Reply => ({ status: 404, body: { message: `No such image: ${what}` } });
 
-export const startMockEngine = ({ has = {}, refusal, info = {} }: MockSettings): Promise<HttpServer> =>
+export const startMockEngine = (
+  { has = {}, refusal, info = {}, containers = [] }: MockSettings,
+  socket?: string,
+): Promise<HttpServer> =>
   HttpServer.start(({ path }): Reply => {
     const pathname = decodeURIComponent(path.split('?')[0] ?? '');
     const [, image] = /^\/images\/(.+)\/json$/.exec(pathname) ?? [];
@@ -34,12 +38,13 @@ export const startMockEngine = ({ has = {}, refusal, info = {} }: MockSettings):
           ...info,
         },
       };
+    if (pathname === '/containers/json') return { status: 200, body: containers };
     if (pathname === '/volumes') return { status: 200, body: { Volumes: [] } };
     if (pathname.startsWith('/distribution/'))
       return refusal === undefined ? { status: 200, body: {} } : { status: 500, body: { message: refusal } };
     return { status: 200, body: [] };
-  });
+  }, socket);
 
 /** What changes something in an engine. */
 export const changes = ({ received }: HttpServer): Received[] =>
-  received.filter(({ method }) => method !== 'GET');
+  received.filter(({ method }) => !['GET', 'HEAD'].includes(method));

@@ -2,9 +2,8 @@
 import { sweepEmbedded } from '../../lab/embedded-homes.ts';
 import { connect } from '../../lab/engine/connect.ts';
 import { namedEngine, isEmbedded } from '../../lab/engine/contexts.ts';
-import { findEngine, openEndpoint } from '../../lab/engine/endpoint.ts';
+import { findEngine, openEndpoint, requireAnswer } from '../../lab/engine/endpoint.ts';
 import { howToReach, isForbidden } from '../../lab/engine/reach.ts';
-import { requireAnswer } from '../../lab/open.ts';
 import { sweep, sweepKept } from '../../lab/sweep.ts';
 import { sweepStoreCaches } from '../../sources/cache.ts';
 import { DrillError } from '../../support/errors.ts';

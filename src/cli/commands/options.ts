@@ -81,7 +81,7 @@ export const parseDescriptor = parser('the number of a file descriptor to read f
 export const engineOption = (): Option =>
   new Option(
     '--engine <host>',
-    'Docker engine to use: unix:///var/run/docker.sock, tcp://host:2375, ssh://user@host, a docker context, or embedded (default: detected)',
+    'Docker engine to use: unix:///var/run/docker.sock, tcp://host:2375, ssh://user@host, a docker context, or embedded (default: a detected engine that is not in use, or else embedded)',
   );
 
 /** The same, and it can be given several times, to spread drills over these engines. */

@@ -43,7 +43,7 @@ export const validateSubcommand = new Command('validate')
       () => [],
       (error: unknown) => findMistyped(drills, error),
     );
-    await using opened = await findSource(drills.flatMap(({ plan }) => plan.images ?? []));
+    await using opened = await findSource();
     const checked = await Promise.all(
       drills.map(async (drill, index) => {
         let backup: unknown;

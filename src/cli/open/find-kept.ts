@@ -3,10 +3,9 @@ import { hostOfLab, listKeptLabs } from '../../lab/embedded-homes.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
 import { connect, connectInside } from '../../lab/engine/connect.ts';
 import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
-import { findEngine, openEndpoint } from '../../lab/engine/endpoint.ts';
+import { findEngine, openEndpoint, requireAnswer } from '../../lab/engine/endpoint.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { DRILL_LABEL, KEPT_LABEL, PART_LABEL, ROLE_LABEL, RUN_LABEL } from '../../lab/labels.ts';
-import { requireAnswer } from '../../lab/open.ts';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { usage } from '../../support/errors.ts';
 

@@ -1,34 +1,54 @@
 // Checks whether drills can run on this machine, and says how to fix problems. Downloads and keeps nothing.
 import { platform } from 'node:os';
+import { previewEngine } from '../choose-engine.ts';
 import { namedEngine, isEmbedded } from '../engine/contexts.ts';
 import { findEngine } from '../engine/endpoint.ts';
 import { isForbidden } from '../engine/reach.ts';
 import { checkEmbeddedLab } from './embedded-rows.ts';
-import { checkEngine } from './engine-rows.ts';
+import { checkEngine, refusedRow, replacedRow } from './engine-rows.ts';
 import { checkKernelOf, checkThisKernel, OTHER_KERNEL } from './kernel-rows.ts';
-import { checkProjects } from './project-rows.ts';
+import { checkCompose } from './compose-row.ts';
 import { type DoctorRow, ok } from './row.ts';
 
-/** @param engine as given with --engine. Default: found as for a run, or else the embedded lab @returns `lab`: whether drills can run here */
-export async function runDoctor(engine?: string) {
-  const wantsEmbedded = isEmbedded(engine);
-  const named = wantsEmbedded ? undefined : namedEngine(engine);
-  const found = await findEngine(named);
-  // A run only uses the embedded lab if it finds no engine. Who may not ask one has no use for the other.
-  const isRefused = found.tried.some(isForbidden);
-  const usesEmbedded = wantsEmbedded || (found.host === undefined && named === undefined && !isRefused);
-  const [engineRows, labRows] = await Promise.all([
-    wantsEmbedded ? [] : checkEngine(found, named),
-    usesEmbedded ? checkEmbeddedLab() : [],
-  ]);
-  const deciding = usesEmbedded ? labRows : engineRows;
-  const withoutEngine = named === undefined && platform() === 'linux' ? checkThisKernel() : [OTHER_KERNEL];
-  const observed: DoctorRow[] = [
+/** @param engine as given with --engine. Default: what a run would choose @returns `lab`: whether drills can run here */
+export async function runDoctor(engine?: string): Promise<{ observed: DoctorRow[]; lab: boolean }> {
+  const { others = [], deciding, kernel } = await checkLab(engine);
+  const observed = [
     ok('Node.js', `${process.version} on ${platform()} ${process.arch}`),
-    ...engineRows,
-    ...labRows,
-    ...(await checkProjects(engine)),
-    ...(usesEmbedded || found.host === undefined ? withoutEngine : await checkKernelOf(found.host)),
+    ...others,
+    ...deciding,
+    await checkCompose(),
+    ...kernel,
   ];
   return { observed, lab: deciding.every(({ state }) => state !== "can't") };
+}
+
+interface LabRows {
+  /** Of an engine that a run would not use. */
+  readonly others?: readonly DoctorRow[];
+  readonly deciding: readonly DoctorRow[];
+  readonly kernel: readonly DoctorRow[];
+}
+
+async function checkLab(option: string | undefined): Promise<LabRows> {
+  const named = namedEngine(option);
+  const thisKernel = platform() === 'linux' ? checkThisKernel() : [OTHER_KERNEL];
+  const embedded = async (others: readonly DoctorRow[]): Promise<LabRows> => ({
+    others,
+    deciding: await checkEmbeddedLab(),
+    kernel: thisKernel,
+  });
+  if (isEmbedded(named)) return embedded([]);
+  const found = await findEngine(named);
+  if (found.host === undefined) {
+    const rows = await checkEngine(found, named);
+    if (named !== undefined) return { deciding: rows, kernel: [OTHER_KERNEL] };
+    // Who may not ask an engine is not root, and has no use for the embedded lab.
+    return found.tried.some(isForbidden) ? { deciding: rows, kernel: thisKernel } : embedded(rows);
+  }
+  const choice = await previewEngine(option);
+  if (choice.kind === 'embedded') return embedded(choice.insteadOf ? [replacedRow(choice.insteadOf)] : []);
+  // The check of another machine's kernel would start a container there.
+  if (choice.kind === 'refused') return { deciding: [refusedRow(choice)], kernel: [] };
+  return { deciding: await checkEngine(found, named), kernel: await checkKernelOf(found.host) };
 }

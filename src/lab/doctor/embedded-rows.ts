@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { runProgram } from '../../support/program/command.ts';
+import { NAMESPACES, tryNamespaces } from '../capsule.ts';
 import { embeddedObstacle } from '../embedded.ts';
 import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 
@@ -32,9 +33,8 @@ export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
 
 async function checkNamespaces(): Promise<DoctorRow> {
   const subject = 'namespaces';
-  const kinds = ['mount', 'pid', 'net', 'ipc', 'uts'];
-  return runProgram('unshare', [...kinds.map((kind) => `--${kind}`), '--fork', 'true']).then(
-    () => ok(subject, kinds.join(', ')),
+  return tryNamespaces().then(
+    () => ok(subject, NAMESPACES.join(', ')),
     (error: unknown) =>
       impossible(
         subject,

@@ -1,6 +1,7 @@
 // What `doctor` finds of a Docker engine, for the user who asks.
 import { statfs } from 'node:fs/promises';
 import { hostname, platform } from 'node:os';
+import { type EngineInUse, refusalOf, type RefusedEngine } from '../choose-engine.ts';
 import type { EngineInfo } from '../engine/api.ts';
 import { connect } from '../engine/connect.ts';
 import { type findEngine, openEndpoint } from '../engine/endpoint.ts';
@@ -10,7 +11,6 @@ import { askForRecipe } from '../image/ask.ts';
 import { unavailableError } from '../image/availability.ts';
 import { nodeRecipe } from '../image/engine-versions.ts';
 import { canBuildImages, toolsRecipe } from '../image/images.ts';
-import { isInSwarm } from '../open.ts';
 import { obstacleIn } from '../settings.ts';
 import { listFreeSubnets, NO_SUBNET } from '../subnets.ts';
 import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
@@ -38,10 +38,6 @@ export async function checkEngine(
   const engine = connect(endpoint.host);
   const info = await engine.info();
   const { ServerVersion } = info;
-  if (named === undefined && (await isInSwarm(engine))) {
-    const detail = `${ServerVersion} at ${host} is part of a swarm, and may be a production engine`;
-    return [impossible(subject, detail, `To run drills on this engine anyway, pass --engine ${host}`)];
-  }
   const obstacle = obstacleIn(info);
   if (obstacle) return [impossible(subject, `${ServerVersion} at ${host}: ${obstacle.detail}`, obstacle.fix)];
   return [
@@ -52,6 +48,15 @@ export async function checkEngine(
       : [impossible('networks', NO_SUBNET.reason, NO_SUBNET.hint)]),
     ...(await checkEngineDisk(info)),
   ];
+}
+
+export const replacedRow = ({ reason }: EngineInUse): DoctorRow =>
+  ok('Docker engine', `${reason}, so \`run\` leaves it alone and uses the embedded lab`);
+
+export function refusedRow(engine: RefusedEngine): DoctorRow {
+  const { message, hint = '' } = refusalOf(engine);
+  const outcome = engine.mayAsk ? '`run` asks once at a terminal, and stops elsewhere' : '`run` stops';
+  return impossible('Docker engine', `${message}. ${outcome}`, hint);
 }
 
 /** Looks for the images that every drill needs. Asks the engine, because it pulls them. Downloads nothing. */

@@ -11,6 +11,8 @@ export interface ObjectVersion {
 }
 
 export interface EngineInfo {
+  /** Stays the same across restarts and addresses. */
+  readonly ID: string;
   readonly ServerVersion: string;
   readonly OperatingSystem: string;
   readonly KernelVersion: string;

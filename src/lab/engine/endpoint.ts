@@ -7,6 +7,7 @@ import { DrillError, reasonOf, usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';
 import { clientAt, connect, unreachableReason } from './connect.ts';
 import { addressOfContext, currentContext, listContexts } from './contexts.ts';
+import { howToReach } from './reach.ts';
 import { type Endpoint, openTunnel } from './tunnel.ts';
 
 /**
@@ -23,6 +24,18 @@ export async function openEndpoint(address: string): Promise<Endpoint> {
   }
   clientAt(address);
   return { host: address, async [Symbol.asyncDispose]() {} };
+}
+
+/** @throws DrillError `no-engine` */
+export async function requireAnswer(address: string, host: string): Promise<void> {
+  const reason = await unreachableReason(connect(host));
+  if (reason === undefined) return;
+  throw new DrillError(`the engine at ${address} does not answer: ${reason}`, {
+    code: 'no-engine',
+    hint:
+      howToReach(reason) ??
+      'Start the engine, or correct its address in --engine, DOCKER_HOST or DOCKER_CONTEXT. To let swarm-drill find an engine itself, set none of them.',
+  });
 }
 
 function unknownEngine(address: string): Error {

@@ -8,6 +8,7 @@ import { DEBIAN_SUITE, debianBase, DPKG_SETTINGS, installMmdebstrap, mmdebstrap,
 import { cached, keyOf } from './cache.mjs';
 import type { ImageRecipe } from '../lab.ts';
 import { progress } from '../progress.mjs';
+import { withCleanup } from '../stopping.ts';
 
 export const suiteOf = ({ debian }: Pick<ImageRecipe, 'debian'>): string => debian.suite ?? DEBIAN_SUITE;
 
@@ -18,10 +19,13 @@ export function debianImage(recipe: ImageRecipe): Promise<string> {
   const name = join('images', `${recipe.role}-${recipeKey(recipe)}.tar`);
   return cached(name, async (path) => {
     await installBuilder();
-    await inTurn(() => {
-      progress(`building the ${recipe.role} image from Debian packages`);
-      return build(recipe, path);
-    });
+    // Ctrl-C reaches mmdebstrap by itself. After another signal the build finishes, because a killed one leaves its mounts.
+    await inTurn(() =>
+      withCleanup(() => {
+        progress(`building the ${recipe.role} image from Debian packages`);
+        return build(recipe, path);
+      }),
+    );
   });
 }
 

@@ -16,6 +16,7 @@ import { cached, keyOf } from './cache.mjs';
 import { debianImage, recipeKey, suiteOf } from './debian.ts';
 import { pullThrough } from './pull.ts';
 import type { ImageFact, ImageRecipe, LabFacts, NamedImage } from '../lab.ts';
+import { CACHE_LABEL } from '../labels.ts';
 import { requireOnline } from '../named/offline.ts';
 import { progress } from '../progress.mjs';
 import { makeOurs, noteUseOfOurs } from '../uses.ts';
@@ -193,6 +194,8 @@ async function buildOn(engine: Engine, base: string, { debian, ...recipe }: Imag
   const hook = (command: string): string => `RUN set -- ""; ${command}`;
   const dockerfile = [
     `FROM ${base}`,
+    // Another run must not take the containers of this build for somebody else's.
+    `LABEL ${CACHE_LABEL}=image`,
     ...(debian.before ?? []).map(hook),
     `RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${debian.packages.join(' ')} && rm -rf /var/lib/apt/lists/*`,
     ...Object.keys(debian.files ?? {}).map((path) => `COPY ${path} /${path}`),

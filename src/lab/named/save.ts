@@ -12,6 +12,7 @@ import type { ImageInspection } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
 import { OWNER_LABEL, ownerOf, RUN_LABEL } from '../labels.ts';
 import { progress } from '../progress.mjs';
+import { withCleanup } from '../stopping.ts';
 import { createTool, removeTool } from '../tool-container.ts';
 import { type ArchivedImage, describeMissing, imagesIn } from './archive-index.ts';
 import { finishArchive, readTexts } from './archive.ts';
@@ -77,7 +78,7 @@ async function addExport(
 ): Promise<ImageFiles> {
   // A tar states the size of a file before its contents.
   await using file = await openUnlinked();
-  const digest = await exportTo(file, engine, image);
+  const digest = await withCleanup((signal) => exportTo(file, engine, image, signal));
   const { size } = await file.stat();
   if (size === 0) throw new Error('the export is empty');
   const [layer, config] = ['exported.tar', 'exported.json'];
@@ -89,12 +90,18 @@ async function addExport(
 }
 
 /** The container is never started. @returns the digest of the export */
-async function exportTo(file: FileHandle, engine: Engine, image: string): Promise<string> {
+async function exportTo(
+  file: FileHandle,
+  engine: Engine,
+  image: string,
+  signal: AbortSignal,
+): Promise<string> {
   const Labels = { [RUN_LABEL]: 'export', [OWNER_LABEL]: ownerOf(process.pid) };
   const container = await createTool(engine, { image, argv: ['true'] }, { Labels });
   try {
     const hash = createHash('sha256');
     for await (const chunk of (await engine.containers.export(container)) as AsyncIterable<Buffer>) {
+      signal.throwIfAborted();
       hash.update(chunk);
       await file.appendFile(chunk);
     }

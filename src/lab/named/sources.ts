@@ -61,12 +61,9 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
 
 export const hostSource: ImageSource = {
   platform: platformOf(process.arch),
-  // The engine may be production's: it is only read.
   async findBuilt(name) {
-    const { host: found } = await findEngine();
-    const host = found && (addressOfContext(found) ?? found);
-    if (!host?.startsWith('unix:')) return undefined;
-    return findIn(connect(host), name, 'the engine of this machine', { isReadOnly: true });
+    const engine = onThisMachine((await findEngine()).host);
+    return engine && readFrom(engine, name);
   },
   async pull(name) {
     const loadWith = (digest: string, source: string): ImageLoad =>
@@ -77,6 +74,32 @@ export const hostSource: ImageSource = {
     return { ...loadWith(digest, source), discard: () => discardTar(name, digest) };
   },
 };
+
+/** For an embedded lab that replaces an engine in use: a drill tests the same images as it would have there. */
+export function sourceBeside(address: string): ImageSource {
+  const engine = onThisMachine(address);
+  if (!engine) return hostSource;
+  return {
+    ...hostSource,
+    async pull(name) {
+      const had = name.platform === undefined ? await readFrom(engine, name) : undefined;
+      const [image] = had?.images ?? [];
+      if (!had || !image || (name.digest !== undefined && !image.aliases?.includes(name.digest)))
+        return hostSource.pull(name);
+      const gone = await whyGone(engine, await engine.info(), referenceOf(name));
+      return { ...had, images: [{ ...image, digest: name.digest ?? image.digest, ...(gone && { gone }) }] };
+    },
+  };
+}
+
+function onThisMachine(address: string | undefined): Engine | undefined {
+  const host = address && (addressOfContext(address) ?? address);
+  return host?.startsWith('unix:') ? connect(host) : undefined;
+}
+
+/** The engine may be production's: it is only read. */
+const readFrom = (engine: Engine, name: ImageName): Promise<ImageLoad | undefined> =>
+  findIn(engine, name, 'the engine of this machine', { isReadOnly: true });
 
 async function findIn(
   engine: Engine,

@@ -25,6 +25,7 @@ export const isUnpacked = (load: Unpackable): boolean =>
 export async function provideImages(
   home: string,
   loads: readonly Unpackable[],
+  signal: AbortSignal,
 ): Promise<Map<string, UnpackedImage>> {
   const limit = readLimit();
   const keys = loads.flatMap(keysOf);
@@ -38,12 +39,12 @@ export async function provideImages(
     const missing = loads.filter((load) => !isUnpacked(load));
     if (missing.length > 0) {
       progress('unpacking the images once, for all drills');
-      await unpack(missing, await readRecords());
+      await unpack(missing, await readRecords(), signal);
       await makeRoom(limit, inUse);
     }
     const wanted = (await readRecords()).filter(({ key }) => keys.includes(key));
     return new Map(wanted.map((image) => [image.reference, image]));
   };
   const waiting = (): void => progress('waiting for another swarm-drill that is unpacking images');
-  return withLock(unpackedDirectory(), provide, { waiting });
+  return withLock(unpackedDirectory(), provide, { waiting, signal });
 }

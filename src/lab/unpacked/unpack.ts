@@ -2,6 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { orAborted } from '../../support/abort.ts';
 import { runProgram, streamProgram } from '../../support/program/command.ts';
 import { type Capsule, startCapsule } from '../capsule.ts';
 import { createHome, removeLab } from '../embedded-homes.ts';
@@ -14,14 +15,18 @@ import { filesOf, linkImages, takeImage } from './data-root.ts';
 import { keyIn, type Unpackable, type UnpackedImage, writeRecord } from './records.ts';
 
 /** @param known all that the cache has @throws DrillError `image-load`, `no-engine` */
-export async function unpack(loads: readonly Unpackable[], known: readonly UnpackedImage[]): Promise<void> {
+export async function unpack(
+  loads: readonly Unpackable[],
+  known: readonly UnpackedImage[],
+  signal: AbortSignal,
+): Promise<void> {
   const home = await createHome(`${process.pid}-build`);
   const data = join(home, 'data');
   try {
     await linkImages(data, known, { hasNames: false });
     const node = known.find(({ reference }) => reference === localReference(nodeRecipe));
     const capsule = await startCapsule(home, node ? filesOf(node) : await extractNode(home), data);
-    const loaded = await loadInto(capsule, loads).finally(() => capsule.kill());
+    const loaded = await orAborted(signal, () => loadInto(capsule, loads)).finally(() => capsule.kill());
     for (const image of loaded) await writeRecord(await takeImage(data, image));
     for (const load of loads) await load.discard?.();
   } finally {

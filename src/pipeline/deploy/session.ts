@@ -175,10 +175,10 @@ export const imagesOf = (
 function imagesOfService({ image: name, inProject }: ServiceFacts): NamedImage[] {
   if (!inProject) return [{ name }];
   const { platform } = inProject;
-  if (!inProject.built) return [{ name, isOfProject: true, ...(platform !== undefined && { platform }) }];
+  if (!inProject.built) return [{ name, ...(platform !== undefined && { platform }) }];
   const { mayBePulled, from } = inProject.built;
   return [
-    { name, isOfProject: true, built: { mayBePulled }, isOptional: from !== undefined },
+    { name, built: { mayBePulled }, isOptional: from !== undefined },
     ...(from?.bases ?? []).map((base) => ({ name: base, isOptional: true })),
   ];
 }

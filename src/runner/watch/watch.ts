@@ -3,13 +3,16 @@ import { spawn } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
 import type { Drill } from '../../drill/plan.ts';
 import type { RunOptions } from '../../drill/runtime.ts';
+import { chooseEngines } from '../../lab/choose-engine.ts';
 import { openLabs } from '../../lab/open.ts';
 import { usage } from '../../support/errors.ts';
 import { siblingModule } from '../../support/project.ts';
 import { startDrillProcess } from '../jobs/drill-process.ts';
 import { rememberAside } from '../jobs/remember-aside.ts';
-import { settingsIn } from '../jobs/settings.ts';
-import { onInterrupt } from '../../terminal/interrupt.ts';
+import { type RunSettings, settingsIn } from '../jobs/settings.ts';
+import { findOwner } from '../../terminal/confirm.ts';
+import { Interruption, onInterrupt } from '../../terminal/interrupt.ts';
+import { LineView } from '../../terminal/line-view.ts';
 import { removeLeftovers } from '../leftovers.ts';
 import { requiredEngineVersions, versionNotices } from '../version-selection.ts';
 import { selectDrills } from '../select/drill-files.ts';
@@ -55,11 +58,7 @@ async function watchInLab(drill: Drill, request: WatchRequest): Promise<boolean>
   const run = settingsIn(join(reports, 'watch'), { ...requested, engines });
   await rememberAside(reports, run.directory, drill.name);
   const print = (line: string): void => console.log(audienceOf(process.stdout).show(line, drill.name));
-  await using opened = await openLabs(engines, {
-    images: drill.plan.images ?? [],
-    engineVersions: requiredEngineVersions([drill], run.engineVersion),
-    progress: (doing) => print(`lab: ${doing}`),
-  });
+  await using opened = await openLabFor(drill, run, print);
   const [lab] = opened.labs;
   if (!lab) return false;
   for (const notice of versionNotices([drill], run.engineVersion, lab)) print(notice);
@@ -93,6 +92,23 @@ async function watchInLab(drill: Drill, request: WatchRequest): Promise<boolean>
   if (end.kind === 'died') console.error(`${drill.name}: ${end.reason}`);
   await removeLeftovers(opened.labs, run.id, print);
   return reopen;
+}
+
+/** Ctrl-C stops the preparation, with cleanup. */
+async function openLabFor(
+  drill: Drill,
+  { engines = [], engineVersion }: RunSettings,
+  print: (line: string) => void,
+): ReturnType<typeof openLabs> {
+  const interruption = new Interruption(new LineView(print));
+  using _listening = onInterrupt(interruption);
+  const { signal } = interruption;
+  return await openLabs(await interruption.orStopped(chooseEngines(engines, findOwner(signal))), {
+    signal,
+    images: drill.plan.images ?? [],
+    engineVersions: requiredEngineVersions([drill], engineVersion),
+    progress: (doing) => print(`lab: ${doing}`),
+  });
 }
 
 function openPage(path: string): void {

@@ -15,6 +15,7 @@ import { nodeRecipe } from '../../../src/lab/image/engine-versions.ts';
 import { cacheDirectory } from '../../../src/support/cache-directory.mjs';
 import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
+import { commandLine } from '../../../src/support/program/shell.ts';
 import { childrenOf } from '../processes.ts';
 import { MAIN, type ProgramResult, ROOT } from '../program.ts';
 import { Registry } from './registry.ts';
@@ -36,6 +37,11 @@ interface UserOptions {
   readonly groups?: 'none';
   /** The search path. Default: that of Debian. */
   readonly programs?: string;
+  /** Default: the user. */
+  readonly isRoot?: boolean;
+  readonly env?: Readonly<Record<string, string>>;
+  /** Runs it at a terminal, with this as the keyboard's input. */
+  readonly typed?: string;
 }
 
 interface ShellOptions {
@@ -48,6 +54,8 @@ export class DockerHost implements AsyncDisposable {
   readonly registry: Registry;
   /** The user's directory. */
   readonly home: string;
+  /** Variables of the user's shell. */
+  readonly env: Record<string, string> = {};
   readonly #place: string;
   readonly #processes: ChildProcess[] = [];
   /** Id of the first process in the engine's namespaces. */
@@ -142,15 +150,36 @@ export class DockerHost implements AsyncDisposable {
   }
 
   /** The same without waiting for its end. */
-  start(args: readonly string[], { groups, programs = '/usr/bin:/bin' }: UserOptions = {}) {
+  start(
+    args: readonly string[],
+    { groups, programs = '/usr/bin:/bin', isRoot, env, typed }: UserOptions = {},
+  ) {
     const socket = join(this.#place, 'socket');
     const membership = groups === 'none' ? '--clear-groups' : `--groups=${this.#group}`;
-    const user = ['setpriv', `--reuid=${USER}`, `--regid=${USER}`, membership, '--pdeathsig=KILL'];
+    const account = isRoot ? [] : [`--reuid=${USER}`, `--regid=${USER}`, membership];
     const program = ['env', `PATH=${programs}`, process.execPath, join(CLONE, 'dist/cli/main.js'), ...args];
+    const command = typed === undefined ? program : ['script', '-qec', commandLine(program), '/dev/null'];
     return execa(
       'unshare',
-      ['--mount', 'sh', '-c', AS_ON_THEIR_MACHINE, 'sh', socket, ROOT, ...user, ...program],
-      { env: { HOME: this.home, PATH: '/usr/bin:/bin', NO_COLOR: '1' }, extendEnv: false, reject: false },
+      [
+        '--mount',
+        'sh',
+        '-c',
+        AS_ON_THEIR_MACHINE,
+        'sh',
+        socket,
+        ROOT,
+        'setpriv',
+        ...account,
+        '--pdeathsig=KILL',
+        ...command,
+      ],
+      {
+        env: { HOME: this.home, PATH: '/usr/bin:/bin', NO_COLOR: '1', ...this.env, ...env },
+        extendEnv: false,
+        reject: false,
+        ...(typed !== undefined && { input: typed }),
+      },
     );
   }
 

@@ -1,4 +1,5 @@
 // What `swarm-drill ci init` writes for each CI system or scheduler, and what a person has to do then.
+import { ALLOW_ENGINE } from '../../../lab/consent.ts';
 import { isStartedByPath, FILES, programFrom } from '../../../support/project.ts';
 
 export const CI_KINDS = ['github', 'gitlab', 'jenkins', 'systemd', 'cron'] as const;
@@ -30,6 +31,9 @@ const NOTIFY =
 /** @param owner who has to be able to read them */
 const secretsFile = (owner: string): string =>
   `If a notification reads a URL or token from an environment variable (\`url-env\`, \`token-env\`), write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
+/** @param where sets variables for the job */
+const allowEngine = (where: string): string =>
+  `If the job's Docker engine has other containers and is not production's, set ${ALLOW_ENGINE} ${where} to the engine's id: docker info --format '{{.ID}}'`;
 const INSTALL = isStartedByPath ? `${programFrom(FILES)} doctor` : 'npm ci';
 
 export const CI: Readonly<Record<CiKind, CiTemplates>> = {
@@ -67,6 +71,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     next: () => [
       'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill. After you have finished the steps below, run the job once to activate its schedule.',
       'Set up a Jenkins agent with the label swarm-drill, on a disposable machine that is used only for drills. The agent needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
+      allowEngine('on the agent'),
       'For pull requests, add a multibranch pipeline that uses the same script path and discovers only pull requests. Also add an agent with the label swarm-drill-smoke and the writable directory /var/cache/swarm-drill.',
       `Store the private signing key as the secret file swarm-drill-signing-key. ${SIGNING}`,
       NOTIFY,
@@ -85,6 +90,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       `Install the dependencies as root once, since the service can’t write there: ${INSTALL}`,
       'Copy the private signing key to /etc/swarm-drill/signing-key.pem (owner root, mode 600), or remove swarm-drill@.service.d. ' +
         SIGNING,
+      allowEngine('in /etc/swarm-drill/notify.env'),
       'Copy the units: cp -r ci/systemd/swarm-drill* /etc/systemd/system/',
       'Without Docker: install -D -m 644 -t /etc/systemd/system/swarm-drill@.service.d/ ci/systemd/embedded-lab.conf',
       `Start the timers: systemctl daemon-reload && systemctl enable --now ${schedules.map(({ tag }) => `swarm-drill-${tag}.timer`).join(' ')}`,
@@ -108,6 +114,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       'Create an account that may use Docker: useradd --system --home-dir /var/lib/swarm-drill --groups docker swarm-drill',
       'Create the directories /var/lib/swarm-drill and /var/cache/swarm-drill, owned by the user swarm-drill.',
       `Copy the private signing key to /etc/swarm-drill/signing-key.pem (owner swarm-drill, mode 600). ${SIGNING}`,
+      allowEngine('in /etc/swarm-drill/notify.env'),
       'Install the crontab: crontab -u swarm-drill ci/cron/swarm-drill.crontab (if Docker is not installed, use -u root: swarm-drill then starts its own Docker engine, which needs root)',
       REPORTS,
       NOTIFY,
