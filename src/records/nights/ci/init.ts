@@ -9,6 +9,15 @@ import { commandLine } from '../../../support/program/shell.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 import { type JobPlan, NIGHTLY } from './job-plan.ts';
 import { CI, CI_KINDS, type CiKind } from './kinds.ts';
+import {
+  escapeForCrontab,
+  escapeForUnit,
+  escapeInUnitQuotes,
+  escapeScript,
+  quoteForYaml,
+  requirePaths,
+  requireSecretNames,
+} from './quoting.ts';
 import { type Lines, linesFor, once, type Places, placesFor } from './template-values.ts';
 
 const TEMPLATES = join(import.meta.dirname, 'templates');
@@ -17,7 +26,10 @@ const TEMPLATES = join(import.meta.dirname, 'templates');
 export const detectKinds = (directory: string): CiKind[] =>
   CI_KINDS.filter((kind) => CI[kind].sign && existsSync(join(directory, CI[kind].sign)));
 
-/** Returns the files of a kind as they are written into the project in `directory`: path and text. */
+/**
+ * Returns the files of a kind as they are written into the project in `directory`: path and text.
+ * @throws DrillError `usage` for a name or path that would not stay text in them
+ */
 export async function renderTemplates(
   kind: CiKind,
   directory: string,
@@ -26,22 +38,24 @@ export async function renderTemplates(
   const command = commandOf(kind, directory);
   // Where the Node.js of this machine is, for schedulers that do not know the PATH of a person.
   const node = dirname(process.execPath);
+  const program = relative(directory, PACKAGE);
+  const secretFiles = plan.needs.secrets.map(({ file }) => file);
+  requirePaths(kind, CI[kind].inCheckout ? [program, ...secretFiles] : [directory, PACKAGE, node]);
+  if (kind === 'github') requireSecretNames(plan.needs.variables);
   const places: Places = {
     ...placesFor(plan),
-    ACTION: `./${join(isStartedByPath ? relative(directory, PACKAGE) : 'node_modules/swarm-drill', 'entry/github-action')}`,
-    COMMAND: command,
+    ACTION: quoteForYaml(
+      `./${join(isStartedByPath ? program : 'node_modules/swarm-drill', 'entry/github-action')}`,
+    ),
+    COMMAND: escapeScript(kind, command),
     DIRECTORY: commandLine([directory]),
     NODE: commandLine([node]),
-    // cron takes a percent sign for the end of the line.
-    SCRIPT: commandLine([join(directory, CI.cron.files['swarm-drill-night.sh'] ?? '')]).replaceAll(
-      '%',
-      String.raw`\%`,
-    ),
+    SCRIPT: escapeForCrontab(commandLine([join(directory, CI.cron.files['swarm-drill-night.sh'] ?? '')])),
     ROOT: escapeForUnit(directory),
     UNIT_COMMAND: escapeForUnit(command).replaceAll('$', '$$$$'),
-    UNIT_NODE: escapeForUnit(node),
+    UNIT_NODE: escapeInUnitQuotes(node),
     UNIT_PATHS: [directory, ...(isStartedByPath ? [PACKAGE] : []), `-${node}`]
-      .map((path) => `"${escapeForUnit(path).replaceAll(':', String.raw`\:`)}"`)
+      .map((path) => `"${escapeInUnitQuotes(path).replaceAll(':', String.raw`\:`)}"`)
       .join(' '),
   };
   // A clone installs its dependencies itself.
@@ -49,7 +63,7 @@ export async function renderTemplates(
   const files = Object.entries(CI[kind].files).map(async ([template, path]) => {
     const text = await readFile(join(TEMPLATES, template), 'utf8');
     const reached = isStartedByPath ? text : asReachedHere(text);
-    return [path, fill(repeatLines(chooseBlocks(reached, lines), lines), places)] as const;
+    return [path, fillLines(chooseBlocks(reached, lines), lines, places)] as const;
   });
   return new Map(await Promise.all(files));
 }
@@ -57,10 +71,15 @@ export async function renderTemplates(
 const fill = (text: string, places: Places): string =>
   text.replaceAll(/@([A-Z_]{3,})@/g, (all, name: string) => places[name] ?? all);
 
-/** A line of a template that ends with a comment such as `# @EACH_FILE@` is there once for each of these, or not at all. */
-const repeatLines = (text: string, lines: Lines): string =>
-  text.replaceAll(/^(.*) (?:#|\/\/) @([A-Z_]+)@\n/gm, (_all, line: string, name: string) =>
-    (lines[name] ?? []).map((places) => `${fill(line, places)}\n`).join(''),
+/**
+ * A line of a template that ends with a comment such as `# @EACH_FILE@` is there once for each of these, or not at all.
+ * Each line is filled only once, because a user's path may look like a place.
+ */
+const fillLines = (text: string, lines: Lines, places: Places): string =>
+  text.replaceAll(/^(.*?)(?: (?:#|\/\/) @([A-Z_]+)@)?\n/gm, (_all, line: string, mark?: string) =>
+    (mark === undefined ? once(true) : (lines[mark] ?? []))
+      .map((own) => `${fill(line, { ...places, ...own })}\n`)
+      .join(''),
   );
 
 /** The lines between `# @IF_SMOKE@` and `# @END@` are there if a line with `# @SMOKE@` would be. */
@@ -68,9 +87,6 @@ const chooseBlocks = (text: string, lines: Lines): string =>
   text.replaceAll(/^ *# @IF_([A-Z_]+)@\n([^]*?)^ *# @END@\n/gm, (_all, name: string, block: string) =>
     lines[name]?.length ? block : '',
   );
-
-/** systemd fills in names that follow a percent sign. */
-const escapeForUnit = (text: string): string => text.replaceAll('%', '%%');
 
 /** npx does not pass on the signal with which systemd stops a service, and needs a home directory. */
 const commandOf = (kind: CiKind, directory: string): string =>
@@ -139,7 +155,7 @@ export async function proposeRules(directory: string, kind: CiKind, plan: JobPla
 /**
  * Writes the files of a kind.
  * @returns their paths, relative to `directory`
- * @throws DrillError `usage` if one exists with other contents, unless `force`; nothing is written then
+ * @throws DrillError `usage` as `renderTemplates`, or if one exists with other contents, unless `force`; nothing is written then
  */
 export async function writeTemplates(
   kind: CiKind,

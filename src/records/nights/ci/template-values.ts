@@ -3,6 +3,7 @@ import type { NotifyTarget } from '../notify/config.ts';
 import { secretsOf } from './job-needs.ts';
 import { type JobPlan, NIGHTLY, WEEKLY } from './job-plan.ts';
 import type { CiKind } from './kinds.ts';
+import { escapeScript } from './quoting.ts';
 
 /** The value for each `@NAME@`. */
 export type Places = Readonly<Record<string, string>>;
@@ -34,7 +35,7 @@ export function linesFor(kind: CiKind, { schedules, needs, smoke, notify }: JobP
     PACKAGES: install(needs.packages),
     SMOKE_PACKAGES: install(smoke?.needs.packages),
     FILES: once(files.length > 0),
-    EACH_FILE: files.map(({ name, path }) => ({ NAME: name, PATH: path })),
+    EACH_FILE: files.map(({ name, path }) => ({ NAME: name, PATH: escapeScript(kind, path) })),
     // The action of GitHub knows where the files of SSH belong.
     PROJECT_FILES: once(needs.secrets.length > 0),
     EACH_PROJECT_FILE: needs.secrets.map(({ name, path, isText }) => ({

@@ -65,7 +65,8 @@ swarm-drill-smoke:
   interruptible: true
   # Exit codes: 0 recovered, 1 not recovered, 2 inconclusive. Stopped by SIGINT, a run still cleans up and writes its report.
   script:
-    - timeout --signal=INT --kill-after=5m 35m @COMMAND@ run --tag smoke --pass-with-no-drills
+    - >-
+      timeout --signal=INT --kill-after=5m 35m @COMMAND@ run --tag smoke --pass-with-no-drills
     - test -e reports/latest || exit 3
   # A job that ran no drill exits with 3, which GitLab shows as a warning.
   allow_failure:
@@ -92,6 +93,7 @@ swarm-drill-night:
     # Variables of the type File have what opens the backups. # @FILES@
     - | # @FILES@
       if [ -f "${@NAME@:-}" ] && [ ! -e @PATH@ ]; then install -D -m 600 "$@NAME@" @PATH@; fi # @EACH_FILE@
-    - timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG"@AND_SMOKE@ --ledger-branch swarm-drill-ledger
+    - >-
+      timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG"@AND_SMOKE@ --ledger-branch swarm-drill-ledger
   artifacts:
     expire_in: 400 days
