@@ -2,8 +2,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { usage } from '../support/errors.ts';
+import { attachInFull } from '../support/redaction/in-full.ts';
 import { sha256 } from '../support/sha256.ts';
-import { requireRun } from './current-run.ts';
+import { hasStoredData, requireRun } from './current-run.ts';
 import { whatCame } from './what-came.ts';
 
 /** File signatures in hex, by extension. Browsers return screenshots without a file name. */
@@ -12,7 +13,8 @@ const HINT =
   "To attach a file to the report, pass a name as the first argument. The second argument is the path of the file, or its contents as bytes: `attach('log', Buffer.from(text))`.";
 
 /**
- * Adds a file to the report, which shows images and links to other files. Attachments are not redacted.
+ * Adds a file to the report, which shows images and links to other files. Nothing can redact a screenshot, so a drill that has
+ * restored production's data keeps the file out of the report: it is saved next to the file of `--in-full`, if there is one.
  * @param file a path relative to the working directory, or the contents, such as `await page.screenshot()`
  * @throws DrillError `usage` if the file cannot be read, or no drill is running
  */
@@ -24,12 +26,17 @@ export async function attach(name: string, file: string | URL | Uint8Array): Pro
   const contents = file instanceof Uint8Array ? Buffer.from(file) : read(name, file);
   const extension = extensionOf(contents, file instanceof Uint8Array ? name : String(file));
   const label = name.replaceAll(/\W+/g, '-').slice(0, 60);
-  const path = `attachments/${sha256(contents).slice(0, 12)}-${label}${extension}`;
+  const fileName = `${sha256(contents).slice(0, 12)}-${label}${extension}`;
+  if (hasStoredData()) return console.log(describeWithheld(name, attachInFull(fileName, contents)));
+  const path = `attachments/${fileName}`;
   const target = join(options.dir, path);
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, contents);
   journal.write({ event: 'attachment', name, file: path, bytes: contents.length });
 }
+
+const describeWithheld = (name: string, directory: string | undefined): string =>
+  `the attachment "${name}" is not in the report, because it may show production's data. ${directory === undefined ? 'To keep it, run the drill with `--in-full <file>`' : `It is in ${directory}`}`;
 
 function read(name: string, file: string | URL): Buffer {
   try {

@@ -1,5 +1,7 @@
 // Finds what matches a pattern in one recovery point, or what was probably meant.
 import { posix } from 'node:path';
+import { noteNames } from '../support/redaction/file-name.ts';
+import { shownPath } from '../support/redaction/path.ts';
 import { nearestName } from '../support/nearest-name.ts';
 import { iterate } from '../support/backports/backports.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
@@ -66,11 +68,26 @@ export function matches(pattern: string, name: string): boolean {
  * @param above the path of the archive that `point` is the inside of
  */
 export async function describeNearest(point: RecoveryPoint, pattern: string, above = ''): Promise<string> {
+  const describe = await findNearest(point, pattern, above);
+  const shown = describe(shownPath);
+  noteNames(describe(String), shown);
+  return shown;
+}
+
+/** The pattern may lead into a volume, whose files are named after people. The result words it with a filter for such names. */
+async function findNearest(
+  point: RecoveryPoint,
+  pattern: string,
+  above: string,
+): Promise<(show: (name: string) => string) => string> {
   const parts = partsOf(pattern);
   // One listing for the part that exists, then one for each part after the mistake.
   const written = parts.map((_, index) => pathOf(parts.slice(0, index)));
   const known = await point.list(written);
   let at = '/';
+  // What is nearly as the user wrote it is no secret. A wildcard may have matched any name.
+  const showAt = (show: (name: string) => string): string =>
+    above + pathOf(partsOf(at).map((name, index) => (/[*?]/.test(parts[index] ?? '') ? show(name) : name)));
   for (const part of parts) {
     const parent = at;
     const names = [...(written.includes(parent) ? known : await point.list([parent]))]
@@ -79,13 +96,17 @@ export async function describeNearest(point: RecoveryPoint, pattern: string, abo
       .map(({ path }) => posix.basename(path));
     const name = names.find((each) => matches(part, each)) ?? nearestName(part, names);
     if (name === undefined) {
-      const some = [...names.slice(0, 5), ...(names.length > 5 ? [`and ${names.length - 5} more`] : [])].join(
-        ', ',
-      );
-      const directory = above === '' && at === '/' ? 'its top directory' : `${above}${at}`;
-      return some === '' ? `nothing in ${directory}` : `these entries in ${directory}: ${some}`;
+      const isTop = above === '' && at === '/';
+      return (show) => {
+        const directory = isTop ? 'its top directory' : showAt(show);
+        const some = names.slice(0, 5).map((one) => (isTop ? one : show(one)));
+        if (names.length > 5) some.push(`and ${names.length - 5} more`);
+        return some.length === 0
+          ? `nothing in ${directory}`
+          : `these entries in ${directory}: ${some.join(', ')}`;
+      };
     }
     at = posix.join(at, name);
   }
-  return `the similar path ${above}${at}`;
+  return (show) => `the similar path ${showAt(show)}`;
 }

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
 import { readNames } from '../support/dates-in-names.ts';
+import { noteNames, shownFile } from '../support/redaction/file-name.ts';
 import { ABOUT } from './age.ts';
 import { NEWEST_FILE } from './wording.ts';
 import { decrypt } from './archives/decrypt.ts';
@@ -11,7 +12,7 @@ import { findIn, openPart } from './find.ts';
 import { lookNear } from './look-near.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import { partOf, select } from './part.ts';
-import type { RecoveryPoint, StoredItem } from './store.ts';
+import type { RecoveryPoint, StoredFile, StoredItem } from './store.ts';
 import type { LiveFile } from './copied-file.ts';
 
 /** As the drill names it, also inside of a tar. */
@@ -62,8 +63,7 @@ export async function itemOf(
     if (one.damage !== undefined) damaged.push(one);
     if (one.type === 'symlink') links.add(one.path);
   }
-  const more = damaged.length > 1 ? ` (and ${damaged.length - 1} more)` : '';
-  if (damaged[0]) throw missing(`${damaged[0].path}: ${damaged[0].damage}${more}`);
+  if (damaged[0]) throw missing(describeDamage(file.path, damaged[0], damaged.length - 1));
   // borg has files below a link if another path of its job went through it: it would write where that leads on this machine.
   const isSafe =
     isDirectory && (links.size === 0 || !iterate(below).some(({ path }) => links.has(posix.dirname(path))));
@@ -136,4 +136,12 @@ export async function itemOf(
     },
   };
   return item;
+}
+
+/** @param top the path of the item @param others how many more files are damaged */
+function describeDamage(top: string, { path, damage }: StoredFile, others: number): string {
+  const reason = `${damage}${others > 0 ? ` (and ${others} more)` : ''}`;
+  const shown = path === top ? path : posix.join(top, shownFile(posix.relative(top, path)));
+  noteNames(`${path}: ${reason}`, `${shown}: ${reason}`);
+  return `${shown}: ${reason}`;
 }

@@ -542,7 +542,7 @@ const CONTROLS: readonly Control[] = [
     'growing',
     'a file of the backup is still written while it is restored',
     'fail',
-    { code: 'restored-file-size-differs', params: { path: 'log' } },
+    { code: 'restored-file-size-differs', params: { path: '…' } },
   ],
   [
     'swarm-of-file',

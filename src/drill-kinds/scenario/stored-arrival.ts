@@ -7,8 +7,6 @@ import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
 import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 
-export const IN_TYPESCRIPT = { runner: 'typescript', hidesFileNames: true } as const;
-
 /** @throws DrillError a finding for a failed check; another error for a required one that is unproven */
 export async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {
   try {
@@ -25,7 +23,7 @@ export async function requireArrived(restored: RestoredStacks, drillFile: string
 
 async function runChecks(restored: RestoredStacks, drillFile: string): Promise<void> {
   const context = { drillFile, reports: undefined };
-  for (const check of selectChecks(restored, { ...context, ...IN_TYPESCRIPT, stages: ['arrival'] })) {
+  for (const check of selectChecks(restored, { ...context, runner: 'typescript', stages: ['arrival'] })) {
     const seen = withAdvice(check, await check.observe());
     const code = errorCodeOf(check, restored);
     if (!('unproven' in seen)) {

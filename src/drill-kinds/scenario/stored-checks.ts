@@ -5,7 +5,7 @@ import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
 import { isFromBackup } from '../../project/drill-file/targets.ts';
 import { findUnused } from '../../pipeline/locate/unused.ts';
-import { IN_TYPESCRIPT, requireArrived } from './stored-arrival.ts';
+import { requireArrived } from './stored-arrival.ts';
 import { joinParts, listParts } from './stored-names.ts';
 import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 import { reportProduction } from '../../pipeline/verify/production/report-production.ts';
@@ -61,6 +61,6 @@ async function checksOfStored(
   await reportProduction(session, manifests);
   return selectChecks(
     { ...restored, drill: { ...drill, rpo, rto }, found: { ...found, unused, manifests } },
-    { ...context, ...IN_TYPESCRIPT },
+    { ...context, runner: 'typescript' },
   );
 }

@@ -18,6 +18,7 @@ import { commonFolders } from '../locate/search/top-folder.ts';
 import { type Tops, topsCollector } from '../locate/top-folders.ts';
 import { iterate } from '../../support/backports/backports.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
+import { noteNames, shownFile } from '../../support/redaction/file-name.ts';
 import { askOwn } from '../../support/own-question.ts';
 import { fillInContainer } from './tool-in-container.ts';
 import { type Attributes, found } from './wording/files.ts';
@@ -132,12 +133,19 @@ const keyOf = (entry: StoredEntry): string => Object.values(attributesOf(entry))
 /** More than a result shows. A finding for each of a million missing files would take too much memory. */
 const MOST_FINDINGS = 100;
 
-/** Returns the findings for the first of them. @param subject name of the restore target */
-export const judgeMismatches = (subject: string, mismatches: readonly Mismatch[]): Finding[] =>
-  mismatches.slice(0, MOST_FINDINGS).map((one) => judgeMismatch(subject, one));
+/** Returns the findings for the first of them, without the names of files, and each sentence once. @param subject name of the restore target */
+export function judgeMismatches(subject: string, mismatches: readonly Mismatch[]): Finding[] {
+  const findings = mismatches.slice(0, MOST_FINDINGS).map((one) => {
+    const { path, type } = one.listed;
+    const isTopDirectory = type === 'directory' && !path.includes('/');
+    const finding = judgeMismatch({ subject, path: isTopDirectory ? path : shownFile(path) }, one);
+    noteNames(judgeMismatch({ subject, path }, one).text, finding.text);
+    return [finding.text, finding] as const;
+  });
+  return [...new Map(findings).values()];
+}
 
-function judgeMismatch(subject: string, { listed, restored }: Mismatch): Finding {
-  const file = { subject, path: listed.path };
+function judgeMismatch(file: { subject: string; path: string }, { listed, restored }: Mismatch): Finding {
   if (!restored) return found('restored-file-missing', file);
   if (keyOf({ ...listed, bytes: restored.bytes }) === keyOf(restored))
     return found('restored-file-size-differs', {

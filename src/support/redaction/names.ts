@@ -1,4 +1,5 @@
 // What a drill knows of its user's texts: names of services, volumes and files, which it may repeat, and passwords, which it must not.
+import { isSecret } from './passwords.ts';
 import { isProgram } from './programs.ts';
 import { KNOWN_WORDS } from './words.ts';
 import { escapeRegExp } from '../escape-reg-exp.ts';
@@ -25,7 +26,7 @@ export const isKnownName = (text: string): boolean => names.has(text);
 
 export const isKnownPathPart = (text: string): boolean => names.has(text) || pathParts.has(text);
 
-/** A shorter password may be a word such as `postgres`: where it is missing in a sentence, everybody can tell which. */
+/** A shorter password may be a part of another word. */
 const SHORTEST_SECRET = 9;
 
 /** Passwords are hidden even if they consist of usual words. */
@@ -38,16 +39,21 @@ export function knowSecrets(values: Iterable<string | undefined>): void {
 export const withoutSecrets = (text: string): string =>
   [...secrets].reduce((rest, secret) => (names.has(secret) ? rest : rest.replaceAll(secret, '…')), text);
 
-/** For a text of which unknown words are shown: also hides a short password that stands alone, unless it is a usual word or a small number. */
+/** Also hides a short password that stands alone. One that equals a name, a program or a small number stays: each gap would give it away. */
 export const withoutAnySecret = (text: string): string =>
   [...shortSecrets]
     .filter((secret) => secret.length > SHORTEST_NAME && !names.has(secret) && !isProgram(secret))
-    .filter((secret) => !KNOWN_WORDS.has(secret.toLowerCase()) && !/^\d{1,3}$/.test(secret))
-    .map(escapeRegExp)
-    .reduce(
-      (rest, secret) => rest.replaceAll(new RegExp(`(?<![a-zA-Z\\d])${secret}(?![a-zA-Z\\d])`, 'g'), '…'),
-      withoutSecrets(text),
-    );
+    .filter((secret) => !/^\d{1,3}$/.test(secret))
+    .reduce((rest, secret) => rest.replaceAll(standingAlone(secret), '…'), withoutSecrets(text));
+
+function standingAlone(secret: string): RegExp {
+  const word = escapeRegExp(secret);
+  if (!KNOWN_WORDS.has(secret.toLowerCase()))
+    return new RegExp(String.raw`(?<![a-zA-Z\d])${word}(?![a-zA-Z\d])`, 'g');
+  // A gap in `shop_default`, or in `password authentication failed`, would tell the password.
+  const asLabel = isSecret(secret) ? String.raw`| ?[\w:]` : '';
+  return new RegExp(String.raw`(?<![\w/.-])${word}(?![\w/=-]|\.\w${asLabel})`, 'g');
+}
 
 /** For a process that goes on with another project. */
 export function forgetKnown(): void {

@@ -3,7 +3,7 @@
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import { noteInFull } from './in-full.ts';
-import { isKnownName, withoutSecrets } from './names.ts';
+import { isKnownName, withoutAnySecret, withoutSecrets } from './names.ts';
 import { shownPath, shownUrl } from './path.ts';
 import { isProgram } from './programs.ts';
 import { KNOWN_WORDS } from './words.ts';
@@ -211,7 +211,7 @@ function redact(line: string): string {
     }
     return shown;
   });
-  return told === 0 ? '' : text.replaceAll(/…(?:[\s,;|/.:@=&+-]*…)+/g, HIDDEN);
+  return told === 0 ? '' : withoutAnySecret(text).replaceAll(/…(?:[\s,;|/.:@=&+-]*…)+/g, HIDDEN);
 }
 
 /** Returns the log of an engine with the time and level of each line, and what may be shown of its message. */

@@ -1,6 +1,6 @@
 // What may be shown of the lines of a script, and of commands: programs, their options, and the paths and names that a drill knows. Everything else may
 // be a password, and is `…`.
-import { isKnownName, withoutSecrets } from './names.ts';
+import { isKnownName, withoutAnySecret } from './names.ts';
 import { shownPath, shownUrl } from './path.ts';
 import { isProgram } from './programs.ts';
 import { harmless } from './sentence.ts';
@@ -252,7 +252,7 @@ export function shownScript(script: string): string {
     }
   }
   // A known password that contains a slash looks like a path.
-  return out.join('').split('\n').map(withoutSecrets).join('\n');
+  return out.join('').split('\n').map(withoutAnySecret).join('\n');
 }
 
 const breaksIn = (text: string): number => text.split('\n').length - 1;

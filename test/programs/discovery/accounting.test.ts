@@ -49,6 +49,16 @@ describe('the accounting of a backup', needs('root'), () => {
     expect(items[0]).toMatchObject({ bytes: 300e6, note: expect.stringContaining('larger than 2 MB') });
   });
 
+  test("does not name the directory of a compose file among users' uploads", async () => {
+    const machine = await machineWith({
+      [`${STACKS}/cloud/compose.yaml`]: app(['/srv/cloud:/files']),
+      'srv/cloud/a': 'a',
+    });
+    await machine.init();
+    await machine.write({ 'srv/cloud/users/anna-meier/compose.yaml': app([]) });
+    expect(await machine.items()).toEqual(['unclaimed compose file /srv/cloud/users/…/compose.yaml']);
+  });
+
   test('lists the data of a project without a drill, although a broad mount of another restores it', async () => {
     const volumes = [
       '/srv/notes:/data',

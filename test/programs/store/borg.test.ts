@@ -250,7 +250,7 @@ os.setxattr(sys.argv[1], "system.posix_acl_access", bytes.fromhex("${acl}"))`;
     const store = await openStore({ borg: 'zeros' }, { base: stage.path });
     await expect(pickItem(store, '/zeros-source/uploads', { now: new Date() })).rejects.toMatchObject({
       blame: 'finding',
-      message: '/zeros-source/uploads/photo: borg lists it as broken: a part of its contents is lost',
+      message: '/zeros-source/uploads/…: borg lists it as broken: a part of its contents is lost',
     });
     expect(await readText(await pickItem(store, '/zeros-source/uploads/ü b/a', { now: new Date() }))).toBe(
       'aaa',

@@ -1,5 +1,5 @@
 // What a drill gets from a directory of dumps and copied volumes.
-import { symlink, truncate, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, truncate, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { pickItem } from '../../../src/sources/pick.ts';
@@ -100,12 +100,23 @@ test('gives a directory with every file, also one whose name is no text, and cha
 
 test.for([
   ['a misspelt directory', '/2026-12-19/dbs/shop.dump', /has the similar path \/2026-12-19\/db\/shop\.dump$/],
-  ['nothing like it', '/latest/db/crm.sql.gz', /has these entries in \/latest\/db: shop\.dump$/],
+  ['nothing like it', '/latest/db/crm.sql.gz', /has these entries in \/latest\/db: …\.dump$/],
 ] as const)('names the nearest path: %s', async ([, pattern, message]) => {
   await expect(pick(pattern)).rejects.toMatchObject({
     blame: 'finding',
     message: expect.stringMatching(message) as string,
   });
+});
+
+test('names no file of a user among the nearest paths', async () => {
+  await mkdir(join(stage.path, 'nas/2026-12-17/scans/jane-smith'), { recursive: true });
+  await write('2026-12-17/scans/jane-smith/hiv-test.pdf', 'x', ago(3));
+  for (const pattern of ['/2026-12-17/scans/uploads', '/2026-12-17/scans/*/uploads'])
+    await expect(pick(pattern)).rejects.toMatchObject({
+      message: expect.stringMatching(
+        /has these entries in \/2026-12-17\/scans(?:: …|\/…: …\.pdf)$/,
+      ) as string,
+    });
 });
 
 test('does not take an empty dump for a backup, nor an older one in its place', async () => {

@@ -1,6 +1,9 @@
 // `check` and `attach` in a drill without an engine.
 import assert from 'node:assert/strict';
-import { expect, test } from 'vitest';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { attach } from '../../../src/drill/attach.ts';
 import { hashDefinition } from '../../../src/drill/check-definition.ts';
 import { currentRun } from '../../../src/drill/current-run.ts';
@@ -8,6 +11,7 @@ import { check } from '../../../src/drill/define-check.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { renderReport } from '../../../src/pipeline/report/html.ts';
+import { IN_FULL } from '../../../src/support/redaction/in-full.ts';
 import { knowSecrets } from '../../../src/support/redaction/names.ts';
 import { InMemoryApplication, outagePlan, runInMemory } from '../../support/in-memory-drill.ts';
 
@@ -83,6 +87,22 @@ test('the report shows attached images and links to other files, even if the che
   expect(page.match(/<img /g)).toHaveLength(1);
   expect(page).toContain('-source.ts">source</a>');
   expect(page).not.toContain('<b>home');
+});
+
+test("keeps an attachment out of the report once production's data is in the lab, and saves it for --in-full", async () => {
+  const home = await mkdtemp(join(tmpdir(), 'swarm-drill-attached-'));
+  onTestFinished(() => rm(home, { recursive: true }));
+  vi.stubEnv(IN_FULL, join(home, 'full.log'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { checks, attachments } = await drillWith(
+    check('orders', async () => {
+      Object.assign(currentRun()?.journal ?? {}, { storedBackupsRead: 1 });
+      await attach('page', Buffer.from('Grace'));
+    }),
+  );
+  expect(checks).toContainEqual(expect.objectContaining({ name: 'orders', result: 'pass' }));
+  expect(attachments ?? []).toEqual([]);
+  expect(await readdir(join(home, 'full.log.attachments'))).toEqual([expect.stringMatching(/-page\.txt$/)]);
 });
 
 test('attaching a missing file, or outside a drill, is a mistake in the drill', async () => {

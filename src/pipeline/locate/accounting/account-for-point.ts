@@ -6,6 +6,8 @@ import type { RecoveryPoint, StoredFile } from '../../../sources/store.ts';
 import { groupBy, iterate } from '../../../support/backports/backports.ts';
 import { count } from '../../../support/count.ts';
 import { isCalledZip, isTar, withoutEncryption } from '../../../support/file-extensions.ts';
+import { noteNames } from '../../../support/redaction/file-name.ts';
+import { shownPath } from '../../../support/redaction/path.ts';
 import type { Claim } from '../../../project/drill-file/claims.ts';
 import { newestOfEach } from '../search/candidates.ts';
 import { dumpName, isNamedAsDump } from '../search/stored-dumps.ts';
@@ -58,8 +60,11 @@ export async function accountForPoint(
       // A file browser's drill restores all of /srv, but never starts the project that keeps its data in /srv/notes.
       const data = withoutDrill.ofFile(file.path);
       if (top !== undefined && data.claim && data.top && data.top.length > top.length) {
-        const place = { path: data.top, kind: data.top === file.path ? kind : 'directory' } as const;
-        add(tallies, { ...place, reason: undefined, project: data.claim.reason }, file);
+        const place = {
+          path: shownIn(tree, data.top),
+          kind: data.top === file.path ? kind : 'directory',
+        } as const;
+        add(tallies, { ...place, reason: undefined, project: shownIn(tree, data.claim.reason) }, file);
         continue;
       }
       restored.files++;
@@ -74,8 +79,19 @@ export async function accountForPoint(
         damaged.push({ kind, path: file.path, bytes: file.bytes, status: 'unreadable', note: file.damage });
     }
   }
-  const items = [...projects.items, ...damaged, ...toItems([...tallies.values()], restoredDumps)];
+  const ofProjects = projects.items.map((one) => ({ ...one, path: shownIn(tree, one.path) }));
+  const items = [...ofProjects, ...damaged, ...toItems([...tallies.values()], restoredDumps)];
   return { restored: { ...restored, drills: [...restored.drills].sort() }, items };
+}
+
+/** A compose file in a restored volume may be a user's upload. Below the volume's top directories, only harmless names are shown. */
+function shownIn(tree: ClaimTree, path = ''): string {
+  const { claim, top } = tree.ofFile(path);
+  if (!claim || claim.reason !== undefined || top === undefined || top === path) return path;
+  const [directory = '', ...below] = posix.relative(top, path).split('/');
+  const shown = posix.join(top, directory, shownPath(below.join('/')));
+  noteNames(path, shown);
+  return shown;
 }
 
 function kindOf(path: string): 'dump' | 'archive' | 'files' {

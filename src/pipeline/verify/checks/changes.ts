@@ -17,6 +17,7 @@ import { notChecked, unproven } from '../../../model/observation.ts';
 import { SMALLER } from '../../../model/released-words.ts';
 import { splitAtTar } from '../../../sources/archives/inside.ts';
 import { reasonOf } from '../../../support/errors.ts';
+import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
@@ -48,7 +49,7 @@ export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext):
 
 async function compareAll(
   restored: RestoredStacks,
-  { drillFile, reports, spare, mayDestroy, hidesFileNames }: CheckContext,
+  { drillFile, reports, spare, mayDestroy }: CheckContext,
 ): Promise<ReadonlyMap<string, Observation>> {
   const { name: drill } = toDrillFile(drillFile);
   const read = restored.found.ordinaryRuns ?? reports;
@@ -86,10 +87,7 @@ async function compareAll(
     const listed = listChanges(compared);
     const changes = [...ofRepository, ...listed];
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
-    const notes = [
-      problems.get(of) ?? [],
-      isCut && !hidesFileNames ? foundChange('smaller-file-examples', { subject: of, paths: smaller }) : [],
-    ].flat();
+    const notes = [problems.get(of) ?? [], isCut ? locateSmaller(of, smaller) : []].flat();
     const observed =
       whyUnproven(restored, compared, changes, unreadable) ??
       observeChanges(accept, compared, changes, notes);
@@ -106,6 +104,16 @@ async function compareAll(
   }
   if (reports !== undefined) await rememberContents(contentsFile(reports, drill), added);
   return observations;
+}
+
+function locateSmaller(subject: string, files: readonly string[]): Finding {
+  const paths = files.toSorted();
+  const finding = foundChange('smaller-file-examples', {
+    subject,
+    paths: [...new Set(paths.map(shownFile))],
+  });
+  noteNames(foundChange('smaller-file-examples', { subject, paths }).text, finding.text);
+  return finding;
 }
 
 /** @param unreadable why earlier backups could not be read */

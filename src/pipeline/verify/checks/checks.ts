@@ -17,7 +17,7 @@ import { findBreaking } from '../../../project/compose/swarm-changes.ts';
 import { unlessEmptyInProduction } from './empty-in-production.ts';
 import { provenByManifest } from './matches-production.ts';
 import { mayExplain } from './may-explain.ts';
-import type { CheckContext, RestoredStacks } from './restored.ts';
+import type { RestoredStacks } from './restored.ts';
 import {
   ABOUT_AGE,
   aboutDump,
@@ -41,12 +41,12 @@ import {
   type Outcome,
 } from './wording/expectations.ts';
 
-export function checksOfRestore(restored: RestoredStacks, { hidesFileNames }: Naming = {}): Check[] {
+export function checksOfRestore(restored: RestoredStacks): Check[] {
   const { drill, found, data } = restored;
   const entries = [...data.entries];
   return [
     ...(drill.rpo === undefined || found.at !== undefined ? [] : [isRecent(found, drill.rpo)]),
-    ...entries.flatMap((entry) => allHasArrived(entry, restored, { hidesFileNames })),
+    ...entries.flatMap((entry) => allHasArrived(entry, restored)),
     ...entries.flatMap((entry) => dumpIsLoaded(entry, restored)),
     ...entries.flatMap(dumpLoadsWithoutWarning),
     ...entries.flatMap(toolHasRestored),
@@ -58,17 +58,16 @@ export const checksOfAnswers = (restored: RestoredStacks): Check[] =>
     ? [nothingExpected(restored)]
     : restored.answers.map((one) => answersAsExpected(one, restored));
 
-type Naming = Pick<CheckContext, 'hidesFileNames'>;
 type Named = readonly [name: string, entry: RestoredEntry];
 
-function allHasArrived([name, entry]: Named, restored: RestoredStacks, naming: Naming): Check[] {
+function allHasArrived([name, entry]: Named, restored: RestoredStacks): Check[] {
   if (entry.kind !== 'files' || 'partSeconds' in entry) return [];
   const check = recorded({
     kind: 'files-arrived',
     subject: name,
     ...aboutFiles(name, entry),
     covers: ['volume contents'],
-    observation: observeArrival(name, entry, naming),
+    observation: observeArrival(name, entry),
   });
   return [entry.compared === 0 ? mayBeEmpty(check, restored, name) : check];
 }
@@ -78,11 +77,7 @@ const mayBeEmpty = (check: Check, restored: RestoredStacks, name: string): Check
   observe: async () => unlessEmptyInProduction(restored, name, await check.observe()),
 });
 
-function observeArrival(
-  name: string,
-  { compared, differences, isUnlisted }: Arrived,
-  { hidesFileNames }: Naming,
-): Observation {
+function observeArrival(name: string, { compared, differences, isUnlisted }: Arrived): Observation {
   if (compared === 0)
     return observed({ compared: 1, differences: [foundInRestore('backup-has-no-files', { subject: name })] });
   const { length: mismatched } = differences;
@@ -90,16 +85,12 @@ function observeArrival(
     return isUnlisted
       ? observed({ compared: 1, differences: [], detail: describeUnpacked(compared) })
       : observed({ compared, differences: [], detail: describeMatching(compared) });
-  const faults = hidesFileNames
-    ? [
-        foundInRestore('restored-files-differ', {
-          subject: name,
-          differingFiles: mismatched,
-          files: compared,
-        }),
-      ]
-    : judgeMismatches(name, differences);
-  return observed({ compared, mismatched, differences: faults });
+  const total = foundInRestore('restored-files-differ', {
+    subject: name,
+    differingFiles: mismatched,
+    files: compared,
+  });
+  return observed({ compared, mismatched, differences: [...judgeMismatches(name, differences), total] });
 }
 
 function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {

@@ -67,8 +67,6 @@ export interface CheckContext {
   readonly reports: string | undefined;
   /** Whether checks may empty the volumes. Default true. */
   readonly mayDestroy?: boolean | undefined;
-  /** Whether results must name no file of the backup. Default false. */
-  readonly hidesFileNames?: boolean | undefined;
   /** Whether advice has to use the syntax of a TypeScript drill. Default false. */
   readonly isTypeScript?: boolean | undefined;
   /** Returns other stacks to empty instead. */

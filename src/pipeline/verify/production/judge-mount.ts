@@ -1,7 +1,6 @@
 // Turns the differences of a mount into findings. Names below its top directories are shown only on a terminal and with `--in-full`.
 import type { Finding as Worded } from '../../../model/finding.ts';
-import { noteInFull } from '../../../support/redaction/in-full.ts';
-import { noteGaps } from '../../../support/redaction/left-out.ts';
+import { noteNames } from '../../../support/redaction/file-name.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { Assumed } from './assumed.ts';
@@ -137,9 +136,7 @@ function toFinding(difference: Difference, mount: ComparedMount): Finding {
   const isPrivate = isOneOfMany && /^[^/]+$/.test(path) && !CONFIGURATION.test(path);
   const shown = isPrivate ? '…' : path.replace(/\/.*/s, '/…');
   const finding = describe(difference, inMount(mount.name, shown), mount);
-  const inFull = describe(difference, inMount(mount.name, path), mount).text;
-  noteGaps(inFull, finding.text);
-  noteInFull(inFull);
+  noteNames(describe(difference, inMount(mount.name, path), mount).text, finding.text);
   return { ...finding, ...identify(difference, mount.name) };
 }
 

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { compareListing, judgeMismatches } from '../../../../src/pipeline/restore/files.ts';
+import { PERSON } from '../../../../src/terminal/audience.ts';
 import type { StoredEntry } from '../../../../src/sources/store.ts';
 
 const file = (path: string, more: Partial<StoredEntry> = {}): StoredEntry => ({
@@ -31,19 +32,31 @@ const compare = async (entries: readonly StoredEntry[], ...arrived: readonly str
 
 const finding = (code: string, params: object) => ({ code, subject: 'uploads', params });
 
-test('names each entry that is missing or arrived otherwise', async () => {
+test('finds each entry that is missing or arrived otherwise', async () => {
   const entries = ['a', 'b', 'c', 'd', 'e'].map((path) => file(path));
   const arrived = ['f 5 33 33 640 a', 'f 4 33 33 640 b', 'f 5 0 33 640 c', 'f 5 33 33 644 d'];
   const listed = { bytes: 5, uid: 33, gid: 33, mode: '640' };
   expect(await compare(entries, ...arrived, 'f 5 33 33 640 of the image')).toEqual({
     compared: 5,
     differences: [
-      finding('restored-file-size-differs', { path: 'b', listedBytes: 5, restoredBytes: 4 }),
-      finding('restored-file-attributes-differ', { path: 'c', listed, restored: { ...listed, uid: 0 } }),
-      finding('restored-file-attributes-differ', { path: 'd', listed, restored: { ...listed, mode: '644' } }),
-      finding('restored-file-missing', { path: 'e' }),
+      finding('restored-file-size-differs', { path: '…', listedBytes: 5, restoredBytes: 4 }),
+      finding('restored-file-attributes-differ', { path: '…', listed, restored: { ...listed, uid: 0 } }),
+      finding('restored-file-attributes-differ', { path: '…', listed, restored: { ...listed, mode: '644' } }),
+      finding('restored-file-missing', { path: '…' }),
     ],
   });
+});
+
+test('names only directories at the top, and gives the other names to a person at a terminal', async () => {
+  const entries = [file('scans', { type: 'directory' }), file('patients/jane/scan.pdf')];
+  expect((await compare(entries)).differences).toEqual([
+    finding('restored-file-missing', { path: 'scans' }),
+    finding('restored-file-missing', { path: 'patients/…' }),
+  ]);
+  const [missing] = judgeMismatches('uploads', [
+    { listed: file('patients/jane/scan.pdf'), restored: undefined },
+  ]);
+  expect(PERSON.show(missing?.text ?? '')).toContain('patients/jane/scan.pdf');
 });
 
 test('counts entries whose names are no text: they look the same', async () => {
@@ -51,7 +64,7 @@ test('counts entries whose names are no text: they look the same', async () => {
   const three = Array.from({ length: 3 }, () => 'f 5 33 33 640 \u{fffd}.jpg');
   expect(await compare(entries, ...three)).toEqual({ compared: 3, differences: [] });
   expect((await compare(entries, ...three.slice(1))).differences).toEqual([
-    finding('restored-file-missing', { path: '\u{fffd}.jpg' }),
+    finding('restored-file-missing', { path: '…' }),
   ]);
 });
 

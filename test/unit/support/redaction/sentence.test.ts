@@ -1,6 +1,6 @@
 // What may be shown of what other programs print.
 import { beforeAll, expect, test } from 'vitest';
-import { knowNames, knowSecrets } from '../../../../src/support/redaction/names.ts';
+import { knowNames, knowSecrets, setKnownAside } from '../../../../src/support/redaction/names.ts';
 import { harmless, harmlessLines } from '../../../../src/support/redaction/sentence.ts';
 
 beforeAll(() => knowNames(['shop', '/srv/dumps/shop.sql']));
@@ -64,6 +64,15 @@ test('a password that consists of usual words is left out once it is known', () 
   expect(harmless(line)).toBe(line);
   knowSecrets(['correct default value']);
   expect(harmless(line)).toBe('login with … failed');
+});
+
+test('a known password that is one usual word is left out, except where the gap would give it away', () => {
+  using _known = setKnownAside();
+  knowSecrets(['default', 'password']);
+  expect(harmless('login with default failed')).toBe('login with … failed');
+  expect(harmless('login failed with password')).toBe('login failed with …');
+  for (const line of ['password authentication failed', 'invalid default_value'])
+    expect(harmless(line)).toBe(line);
 });
 
 test('a negation after "password is" stays, because the sentence would say the opposite without it', () => {

@@ -10,6 +10,9 @@ const ofProduction = new Set<string>();
 /** From now on, no check names the files of this volume. @param name its full name */
 export const hideNamesIn = (name: string): void => void ofProduction.add(name);
 
+/** Whether any volume has them. A service may copy them elsewhere. */
+export const hasProductionFiles = (): boolean => ofProduction.size > 0;
+
 /** Bind mounts may contain each other. */
 export const areNamesHidden = (name: string): boolean =>
   [...ofProduction].some((one) => `${one}/`.startsWith(`${name}/`) || name.startsWith(`${one}/`));

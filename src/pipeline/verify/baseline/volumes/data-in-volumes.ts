@@ -6,6 +6,9 @@ import type { Check } from '../../../../model/check.ts';
 import type { Finding } from '../../../../model/finding.ts';
 import { observed } from '../../../../model/observation.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import { noteNames } from '../../../../support/redaction/file-name.ts';
+import { shownPath } from '../../../../support/redaction/path.ts';
+import { hasProductionFiles } from '../files/without-names.ts';
 import { mountedFilesOf } from '../mounted.ts';
 import { isAnonymous, volumeMountsOf } from './mounted-volumes.ts';
 import { listServiceContainers, type ServiceContainer } from './service-containers.ts';
@@ -84,8 +87,12 @@ async function findLayerData(
     ...mounted,
   ]);
   if (written.length === 0) return [];
-  const paths = written.slice(0, NAMED);
-  return [found('data-outside-volumes', { subject: task, paths, more: written.length - paths.length })];
+  const first = written.slice(0, NAMED);
+  const describe = (paths: readonly string[]): Finding =>
+    found('data-outside-volumes', { subject: task, paths, more: written.length - paths.length });
+  const finding = describe(hasProductionFiles() ? first.map(shownPath) : first);
+  noteNames(describe(first).text, finding.text);
+  return [finding];
 }
 
 /**

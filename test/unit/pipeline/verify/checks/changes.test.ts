@@ -155,7 +155,7 @@ test('files that were cut off stay a loss until they are whole again, and are na
     result: 'fail',
     reasons: [
       { code: 'files-became-smaller', is: 'fault' },
-      { code: 'smaller-file-examples', is: 'remark', params: { paths: ['0.jpg', '1.jpg'] } },
+      { code: 'smaller-file-examples', is: 'remark', params: { paths: ['…'] } },
     ],
     comparison: { changes: [{ isLoss: false }, { isLoss: true }] },
   };

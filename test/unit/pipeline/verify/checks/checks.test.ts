@@ -134,11 +134,6 @@ test.for<[string, Parameters<typeof findFaults>[0], object]>([
     },
   ],
   [
-    'a file that did not arrive',
-    { uploads: { compared: 2, differences: [{ listed: { path: 'a.jpg' } }] } },
-    { code: 'restored-file-missing', subject: 'uploads', params: { path: 'a.jpg' } },
-  ],
-  [
     'an empty directory',
     { uploads: { compared: 0, differences: [] } },
     { code: 'backup-has-no-files', subject: 'uploads' },
@@ -179,7 +174,7 @@ test.for<[string, Parameters<typeof findFaults>[0], object]>([
 });
 
 test('counts all missing files, also those that get no finding', async () => {
-  const differences = Array.from({ length: 500 }, (_, index) => ({ listed: { path: `${index}.jpg` } }));
+  const differences = Array.from({ length: 500 }, (_, index) => ({ listed: { path: `${index}/a.jpg` } }));
   const entries = new Map([['uploads', { kind: 'files', compared: 600, differences }]]);
   const checks = checksOfRestore({ drill: {}, data: { entries } } as unknown as RestoredStacks);
   const [result] = await Promise.all(checks.map((check) => runCheck(check)));
@@ -188,15 +183,16 @@ test('counts all missing files, also those that get no finding', async () => {
   expect(result?.reasons).toHaveLength(50);
 });
 
-test('names no missing file where names are hidden', async () => {
-  const entry = { kind: 'files', compared: 2, differences: [{ listed: { path: 'anna.pdf' } }] };
+test('names no missing file', async () => {
+  const entry = { kind: 'files', compared: 2, differences: [{ listed: { path: 'patients/anna/scan.pdf' } }] };
   const restored = {
     drill: {},
     data: { entries: new Map([['uploads', entry]]) },
   } as unknown as RestoredStacks;
-  const [check] = checksOfRestore(restored, { hidesFileNames: true });
+  const [check] = checksOfRestore(restored);
   const observed = await check?.observe();
   expect(reasonsOf(observed)).toMatchObject([
+    { code: 'restored-file-missing', params: { path: 'patients/…' } },
     {
       code: 'restored-files-differ',
       subject: 'uploads',
