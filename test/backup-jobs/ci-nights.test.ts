@@ -101,3 +101,17 @@ test('the jobs that e35e4509 generated run drills, and sign and record the night
   expect(ofPullRequest.exitCode, ofPullRequest.output).toBe(0);
   expect(ofPullRequest.output).toContain('example');
 });
+
+test('the job that 5554c7c5 generated runs drills with today’s action, and signs and records the night', async () => {
+  await swarmDrill('init', '--example');
+  commitAll(project);
+  const { jobs } = await readWorkflow(released('5554c7c5/github.yml'));
+  const runner = await checkOut(project, join(directory, 'night'));
+  const { exitCode, output } = await runner.run(
+    drillStepOf(jobs.night, SECRETS),
+    {},
+    { INPUT_TAGS: 'smoke' },
+  );
+  expect(exitCode, output).toBe(0);
+  expect(await recordedRuns()).toMatchObject([signed('recovered')]);
+});

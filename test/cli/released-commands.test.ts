@@ -50,7 +50,7 @@ function broken(old: CommandShape, today: CommandShape | undefined): string[] {
   ];
 }
 
-describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509'])(
+describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509', '5554c7c5'])(
   'since %s',
   (commit) => {
     test('every command takes what it took', async () => {

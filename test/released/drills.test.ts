@@ -106,11 +106,11 @@ test(
   },
 );
 
-test(
-  'the drills of e35e4509 find their manifest, and the fixtures of their backup job',
+test.for(['e35e4509', '5554c7c5'] as const)(
+  'the drills of %s find their manifest, and the fixtures of their backup job',
   needs({ 'Docker Compose': (await findCompose().catch(() => undefined)) !== undefined }),
-  async () => {
-    await using shop = await openReleasedProject('e35e4509');
+  async (commit) => {
+    await using shop = await openReleasedProject(commit);
     const { exitCode, stdout } = await shop.run('validate', 'shop');
     expect(exitCode, stdout).toBe(0);
     expect(stdout).toContain('manifest: /manifest.json.gz (new, ');

@@ -74,6 +74,17 @@ const RELEASES = [
     then: '2027-01-04T06:00:00Z',
     runs: [{ directory: '2027-01-04T04-46-01Z', verdict: 'recovered' }],
   },
+  {
+    commit: '5554c7c5',
+    drill: 'shop',
+    run: '2027-01-05T14-49-14Z',
+    then: '2027-01-05T16:00:00Z',
+    runs: [
+      { directory: '2027-01-05T14-49-14Z', verdict: 'recovered' },
+      // Of a dump alone.
+      { directory: '2027-01-05T14-48-43Z', verdict: 'recovered' },
+    ],
+  },
 ] as const;
 
 /** The points of `verify` that pass as long as nobody changes what was stored. */
@@ -338,14 +349,15 @@ test('status says how much of a backup in parts the drills of 1b8b5ce4 have rest
   );
 });
 
-test.for(['ad511642', 'e35e4509'] as const)(
+test.for(['ad511642', 'e35e4509', '5554c7c5'] as const)(
   'the restores of %s count as no runs, and their files survive the removal of old runs',
   async (commit) => {
     project = await openReleasedProject(commit);
     const list = () => readdir(project.path('reports/restores'), { recursive: true });
     const before = await list();
     expect(before.filter((file) => /report\.json$|^rollback-.*\.sh$/.test(file))).toHaveLength(2);
-    expect(json(await project.run('history', '--json'))).toHaveLength(1);
+    const { runs = [] } = RELEASES.find((one) => one.commit === commit) ?? {};
+    expect(json(await project.run('history', '--json'))).toHaveLength(runs.length);
     const { exitCode, stderr } = await project.run(
       'clean',
       '--old-runs',
@@ -358,3 +370,19 @@ test.for(['ad511642', 'e35e4509'] as const)(
     expect(await list()).toEqual(before);
   },
 );
+
+test.for([
+  ['an upgrade rehearsal', 'rehearsals/latest/shop'],
+  ['a dump alone', '2027-01-05T14-48-43Z/shop-dump'],
+  ['a power cut', 'latest/example.power-cut'],
+] as const)('report rebuilds %s of 5554c7c5 from its journal', async ([, drill]) => {
+  project = await openReleasedProject('5554c7c5');
+  for (const file of ['journal.jsonl', 'logs'])
+    await cp(project.path(`reports/${drill}/${file}`), project.path(`rebuilt/${file}`), { recursive: true });
+  const { exitCode, stdout, stderr } = await project.run('report', project.path('rebuilt'));
+  expect(exitCode, stderr).toBe(0);
+  expect(stdout).toMatch(/^recovered: /);
+  const read = async (directory: string): Promise<object> =>
+    JSON.parse(await readFile(project.path(`${directory}/report.json`), 'utf8')) as object;
+  expect(await read('rebuilt')).toMatchObject(await read(`reports/${drill}`));
+});

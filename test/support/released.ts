@@ -26,7 +26,8 @@ export async function releasedDirectory(commit: string): Promise<ReadonlyMap<str
 }
 
 /** A release of which there is the project of a user. */
-type Release = '5cb3cbe' | '31c85e4' | '3849aa63' | '3110a09c' | '1b8b5ce4' | 'ad511642' | 'e35e4509';
+type Release =
+  '5cb3cbe' | '31c85e4' | '3849aa63' | '3110a09c' | '1b8b5ce4' | 'ad511642' | 'e35e4509' | '5554c7c5';
 
 export interface ReleasedProject extends AsyncDisposable {
   path(file: string): string;

@@ -16,7 +16,17 @@ import {
   startService,
 } from '../../support/swarm-backup-stage.ts';
 
-const COMMITS = ['f6ad09a', '5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509'];
+const COMMITS = [
+  'f6ad09a',
+  '5cb3cbe',
+  '31c85e4',
+  '3849aa63',
+  '3110a09c',
+  '1b8b5ce4',
+  'ad511642',
+  'e35e4509',
+  '5554c7c5',
+];
 const ADDRESS = '172.30.77.11';
 /** That of the service `web`. */
 const IMAGE = 'swarm-drill/tools:d34bcbe57fab6d73';

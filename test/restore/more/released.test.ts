@@ -32,7 +32,7 @@ kill -KILL $!; cp /mnt/backup/shop.sql /srv/backup`;
 
 const USER_FILES = '/media/1.txt /bills/mine /sessions/mine';
 
-test.for(['ad511642', 'e35e4509'])(
+test.for(['ad511642', 'e35e4509', '5554c7c5'])(
   'finishes a killed restore of %s, and rolls back to the data from before it',
   needs('root'),
   async (commit, context) => {

@@ -57,3 +57,17 @@ test('the checks of e35e4509 have the names that it wrote into its ledger', asyn
     expect.arrayContaining(expected),
   );
 });
+
+test('the checks of 5554c7c5 have the names that it wrote into its ledger', async () => {
+  await using project = await openReleasedProject('5554c7c5');
+  const read = (file: string): string => readFileSync(project.path(`reports/${file}`), 'utf8');
+  const end = JSON.parse(read('ledger.jsonl').split('\n')[3] ?? '') as {
+    drills: { drill: string; expected: string[] }[];
+  };
+  expect(end.drills).toHaveLength(2);
+  for (const { drill, expected } of end.drills) {
+    const { events } = parseJournal(read(`latest/${drill}/journal.jsonl`));
+    const names = selectEvents(events, 'check').map(({ check }) => nameInLedger(check));
+    expect(names).toEqual(expect.arrayContaining(expected));
+  }
+});

@@ -22,29 +22,36 @@ afterEach(() => rm(home, { recursive: true }));
 const secret = async (file: string): Promise<string> => (await readFile(released(file), 'utf8')).trim();
 const byIdentity = async (): Promise<OpeningKey> => ({ identities: [await secret('identity.txt')] });
 
-describe.for(['f6ad09a', '5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509'])(
-  'a swarm file of %s',
-  (commit) => {
-    test('is unpacked, and has all that an engine needs', async () => {
-      const manager = { root: localDataRoot(home) } as unknown as Manager;
-      const file = { source: fileSource(released(`${commit}/swarm.age`)), openWith: await byIdentity() };
-      await unpackToStaging(manager, file, 'staging', { by: 'unlock key', unlockKey: '' });
-      const unpacked = await readdir(join(home, 'staging'), { recursive: true });
-      expect(missingParts(unpacked.map((path) => ({ path: `swarm/${path}` })))).toEqual([]);
-    });
+describe.for([
+  'f6ad09a',
+  '5cb3cbe',
+  '31c85e4',
+  '3849aa63',
+  '3110a09c',
+  '1b8b5ce4',
+  'ad511642',
+  'e35e4509',
+  '5554c7c5',
+])('a swarm file of %s', (commit) => {
+  test('is unpacked, and has all that an engine needs', async () => {
+    const manager = { root: localDataRoot(home) } as unknown as Manager;
+    const file = { source: fileSource(released(`${commit}/swarm.age`)), openWith: await byIdentity() };
+    await unpackToStaging(manager, file, 'staging', { by: 'unlock key', unlockKey: '' });
+    const unpacked = await readdir(join(home, 'staging'), { recursive: true });
+    expect(missingParts(unpacked.map((path) => ({ path: `swarm/${path}` })))).toEqual([]);
+  });
 
-    test('is refused when a bit of it has flipped', async () => {
-      const bytes = await readFile(released(`${commit}/swarm.age`));
-      const middle = bytes.length >> 1;
-      bytes.writeUInt8(bytes.readUInt8(middle) ^ 4, middle);
-      const damaged = join(home, 'damaged.age');
-      await writeFile(damaged, bytes);
-      await expect(readSwarmFile(fileSource(damaged), await byIdentity())).rejects.toMatchObject({
-        code: 'file-damaged',
-      });
+  test('is refused when a bit of it has flipped', async () => {
+    const bytes = await readFile(released(`${commit}/swarm.age`));
+    const middle = bytes.length >> 1;
+    bytes.writeUInt8(bytes.readUInt8(middle) ^ 4, middle);
+    const damaged = join(home, 'damaged.age');
+    await writeFile(damaged, bytes);
+    await expect(readSwarmFile(fileSource(damaged), await byIdentity())).rejects.toMatchObject({
+      code: 'file-damaged',
     });
-  },
-);
+  });
+});
 
 // One is enough: deriving a key from a passphrase is slow by design.
 test('a swarm file of f6ad09a is read with its passphrase', async () => {

@@ -29,8 +29,12 @@ test('refuses a record of another version', () => {
   expect(migrateRecord({ ...releasedRecord('filling'), version: 3 }, 'then')).toBeUndefined();
 });
 
-test.for(['filling-after-set-aside', 'done'])('opens %s of e35e4509 whole', (name) => {
-  const text = readFileSync(released(`e35e4509/records/${name}.json`), 'utf8');
+test.for(
+  ['e35e4509', '5554c7c5'].flatMap((commit) =>
+    ['filling-after-set-aside', 'done'].map((name) => `${commit}/records/${name}.json`),
+  ),
+)('opens %s whole', (file) => {
+  const text = readFileSync(released(file), 'utf8');
   // Only the helper that holds the lock reads this field.
   const { writer: _, ...stored } = JSON.parse(text) as Record<string, unknown>;
   expect(RestoreRecord.parse(stored)).toMatchObject(stored);

@@ -1,4 +1,4 @@
-// The manifests that 0.3.0 recorded, and the nodes that its drills remembered.
+// The manifests that 0.3.0 and 0.4.0 recorded, and the nodes that their drills remembered.
 import { createReadStream } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
@@ -7,6 +7,7 @@ import {
 } from '../../../../../../src/pipeline/verify/trends/manifest-nodes.ts';
 import type { FileEntry } from '../../../../../../src/pipeline/verify/production/manifest/format.ts';
 import { readManifest } from '../../../../../../src/pipeline/verify/production/manifest/read.ts';
+import { sha256 } from '../../../../../../src/support/sha256.ts';
 import { openReleasedProject, released } from '../../../../../support/released.ts';
 
 const open = (path: string) => readManifest(async () => createReadStream(path), path);
@@ -34,8 +35,26 @@ test('an estimate of e35e4509 stays one', async () => {
   );
 });
 
-test('the nodes that had a manifest for e35e4509 are still expected', async () => {
-  await using shop = await openReleasedProject('e35e4509');
-  const file = manifestNodesFile(shop.path('reports'), 'shop');
-  expect(await readManifestNodes(file)).toMatchObject({ nodes: ['new'] });
+test('a manifest of 5554c7c5 opens with its owners, symlinks, hashes and secret files', async () => {
+  await using shop = await openReleasedProject('5554c7c5');
+  const manifest = await open(shop.path('backup/manifest.json.gz'));
+  const uploads = manifest.mounts.find(({ source }) => source === 'shop_uploads') ?? expect.fail();
+  const files: FileEntry[] = [];
+  for await (const batch of manifest.entries(uploads)) files.push(...batch);
+  expect(files).toContainEqual(['2.txt', 13_893, expect.any(Number), [33, 33, 0o644]]);
+  expect(files).toContainEqual(['latest.txt', 5, expect.any(Number), 'symlink']);
+  expect(uploads.hashes).toContainEqual(['1.txt', sha256('picture one\n')]);
+  expect(uploads.nonZero).toEqual(['api.key', 'notes.db']);
+  expect(manifest.servers[0]?.databases[1]?.tables).toEqual([
+    { name: 'public.orders', rows: 500, deleted: 0 },
+  ]);
 });
+
+test.for(['e35e4509', '5554c7c5'] as const)(
+  'the nodes that had a manifest for %s are still expected',
+  async (commit) => {
+    await using shop = await openReleasedProject(commit);
+    const file = manifestNodesFile(shop.path('reports'), 'shop');
+    expect(await readManifestNodes(file)).toMatchObject({ nodes: ['new'] });
+  },
+);
