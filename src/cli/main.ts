@@ -2,6 +2,7 @@
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
 import { GROUPS, LISTINGS } from './listings.ts';
+import { takeKeyVariable } from '../records/evidence/read-key.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
 import { hideCryptoWarning } from '../support/quiet-node.ts';
 
@@ -52,6 +53,7 @@ Examples:
 Exit codes of \`run\`: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage error. docs/reference/commands.md lists the exit codes of all commands.`;
 
 exitWithParent();
+takeKeyVariable();
 hideCryptoWarning();
 tolerateDrillFiles();
 await runCommandLine(process.argv.slice(2), {

@@ -1,16 +1,17 @@
 // `--in-full`: the file with everything that other programs say, which reports show only in part.
 import { chmodSync, closeSync, constants, fstatSync, openSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { basename, relative, resolve } from 'node:path';
 import { usage } from '../support/errors.ts';
-import { IN_FULL } from '../support/redaction/in-full.ts';
+import { asGitPattern, excludeFromGit } from '../support/git-ignore.ts';
+import { attachmentsOf, IN_FULL } from '../support/redaction/in-full.ts';
 import { systemReason } from '../support/system-error.ts';
 
 /**
- * From now on, this process and those that it starts add to the file.
+ * From now on, this process and those that it starts add to the file. Git ignores it.
  * @param reports everything in this folder is meant for others
  * @throws DrillError `usage` if it is among the reports, no regular file, or can't be written
  */
-export function writeInFull(file: string, reports: string): void {
+export async function writeInFull(file: string, reports: string): Promise<void> {
   const path = resolve(file);
   if (!relative(resolve(reports), path).startsWith('..'))
     throw usage(
@@ -22,6 +23,10 @@ export function writeInFull(file: string, reports: string): void {
       `--in-full ${file}: this is not a regular file`,
       'Give --in-full the path of a regular file, or of a file that does not exist yet. Pipes and devices are not allowed.',
     );
+  await excludeFromGit(
+    path,
+    [path, attachmentsOf(path)].map((one) => asGitPattern(basename(one))),
+  );
   process.env[IN_FULL] = path;
 }
 

@@ -31,7 +31,6 @@ test('makes a pair of keys, says where they belong, and never replaces a file', 
   const file = join(home, 'night.pem');
   const made = await swarmDrill('keys', 'init', '--output', file);
   expect(made.exitCode, made.stderr).toBe(0);
-  expect(made.stdout).toContain('Keep it out of git');
   expect(made.stdout).not.toContain('PRIVATE');
   expect(made.stdout).toContain(`--as reviewer --signing-key ${file}`);
   expect((await stat(file)).mode & 0o777).toBe(0o600);
@@ -87,7 +86,7 @@ test('withdraws a run that a mistake kept from starting', async () => {
   expect((await swarmDrill(...args)).exitCode).toBe(64);
   const { entries } = await readLedger(home);
   expect(entries.map(({ event }) => event)).toEqual(['start', 'removed']);
-  expect(await readdir(home)).toEqual(['ledger.jsonl']);
+  expect(await readdir(home)).toEqual(['.gitignore', 'ledger.jsonl']);
 });
 
 test('reads the key from a descriptor, also through the entry point', async () => {

@@ -105,10 +105,3 @@ test('names a file that is not there, and writes nothing', async () => {
   expect(stderr).toMatch(/^swarm-drill: .*deploy\/shop\.yaml: no such file or directory\n/);
   await expect(read('drills/shop.drill.yml')).rejects.toThrow('ENOENT');
 });
-
-test('in a repository, says to keep the reports out of git until they are', async () => {
-  await execa('git', ['init', '--quiet'], { cwd: project });
-  expect((await init('deploy/shop.yml')).stdout).toContain('. Add reports/ to .gitignore.');
-  await write('.gitignore', 'reports\n');
-  expect((await init('deploy/shop.yml', '--name', 'other')).stdout).toMatch(/^wrote (?![^]*gitignore)/);
-});

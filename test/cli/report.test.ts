@@ -70,7 +70,7 @@ test.each([[[]], [['--merge']]])(
     const { exitCode, stderr } = await swarmDrill('report', ...options, missing, '--reports', directory);
     expect(exitCode).toBe(64);
     expect(stderr).toContain(`${missing}: no such directory`);
-    expect(await readdir(directory)).toEqual([]);
+    expect(await readdir(directory)).not.toContainEqual(expect.stringMatching(/^[^.]/));
   },
 );
 

@@ -41,7 +41,7 @@ afterEach(async () => {
 /** Text of the journal once it has `text` in it. */
 async function journalWith(text: string): Promise<string> {
   for (;;) {
-    const [run] = await readdir(reports);
+    const run = (await readdir(reports)).find((name) => /^\d{4}-/.test(name));
     const path = join(reports, run ?? 'none', DRILL, 'journal.jsonl');
     const journal = existsSync(path) ? await readFile(path, 'utf8') : '';
     if (journal.includes(text)) return journal;
@@ -100,7 +100,7 @@ test(
     process.kill(inside.find(({ name }) => name === 'dockerd')?.pid as number, 'SIGKILL');
     const { exitCode } = await program;
     expect(exitCode).toBe(2);
-    const [run] = (await readdir(reports)).filter((name) => name !== 'latest');
+    const run = (await readdir(reports)).find((name) => /^\d{4}-/.test(name));
     const report = JSON.parse(await readFile(join(reports, run ?? '', DRILL, 'report.json'), 'utf8')) as {
       verdict: string;
       reason: string;

@@ -2,8 +2,7 @@
 import { relative } from 'node:path';
 import { writeExample } from '../../commands/init/example/write-example.ts';
 import { usage } from '../../support/errors.ts';
-import { findNotIgnored } from '../../support/not-ignored.ts';
-import { asReachedHere, DEFAULT_REPORTS, FILES, projectFile } from '../../support/project.ts';
+import { asReachedHere, FILES, projectFile } from '../../support/project.ts';
 
 export async function initExample(composeFiles: readonly string[]): Promise<void> {
   if (composeFiles.length > 0)
@@ -13,7 +12,6 @@ export async function initExample(composeFiles: readonly string[]): Promise<void
     );
   for (const file of await writeExample(FILES)) console.log(`wrote ${relative('.', file)}`);
   const steps = [
-    ...(await findNotIgnored([`${DEFAULT_REPORTS}/`])).map((path) => `Add ${path} to .gitignore.`),
     '`swarm-drill run` fills the example stack with test data, runs the backup job, destroys and restores the stack, and compares the data.',
     `Break the backup: in ${projectFile('example/backup.sh')}, change \`pg_dump\` to \`pg_dump --exclude-table-data=orders\`. Run the drill again to see it fail.`,
     `Try every failure: add the line \`disaster: all\` to ${projectFile('drills/example.drill.yml')}.`,

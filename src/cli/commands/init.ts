@@ -3,8 +3,8 @@ import { join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import type { Problem } from '../../project/compose/facts.ts';
 import { initDrill, type InitOptions } from '../../commands/init/init.ts';
-import { findNotIgnored } from '../../support/not-ignored.ts';
-import { asReachedHere, DEFAULT_REPORTS, FILES } from '../../support/project.ts';
+import { findNotIgnored } from '../../support/git-ignore.ts';
+import { asReachedHere, FILES } from '../../support/project.ts';
 import { redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
 import { shareStores } from '../../pipeline/locate/find-stored.ts';
@@ -137,10 +137,10 @@ async function printNext(
   { hasTodos, env }: { readonly hasTodos: boolean; readonly env: string | undefined },
 ): Promise<void> {
   const command = (name: string): string => ['swarm-drill', name, drill].filter(Boolean).join(' ');
-  const exposed = await findNotIgnored([`${DEFAULT_REPORTS}/`, ...(env === undefined ? [] : [env])]);
+  const exposed = await findNotIgnored(env === undefined ? [] : [env]);
   const steps = [
     ...(hasTodos ? ['Fill in these lines.'] : []),
-    ...(exposed.length > 0 ? [`Add ${exposed.join(' and ')} to .gitignore.`] : []),
+    ...exposed.map((path) => `Add ${path} to .gitignore.`),
     `\`${command('validate')}\` checks ${drill === undefined ? 'the drills' : 'the drill'} without starting anything.`,
     `\`${command('run')}\` restores the backup.`,
     '`swarm-drill ci init` sets up nightly runs, and suggests how often each drill must succeed.',

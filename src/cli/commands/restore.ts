@@ -1,4 +1,5 @@
 // swarm-drill restore: does on a real engine what the drill rehearses in its lab.
+import { existsSync } from 'node:fs';
 import { Command, Option } from 'commander';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
 import type { RestoreOptions } from '../restore/run-restore.ts';
@@ -53,7 +54,14 @@ export const restoreSubcommand = new Command('restore')
   .addHelpText('after', more)
   .action(async (names: string[], options: RestoreOptions) => {
     const { runRestore } = await import('../restore/run-restore.ts');
-    await runRestore(names, options);
+    const { ignoreReports } = await import('../../runner/ignore-reports.ts');
+    try {
+      await runRestore(names, options);
+    } finally {
+      // A restore must not depend on the reports.
+      if (!options.dryRun && existsSync(options.reports))
+        await ignoreReports(options.reports).catch(() => undefined);
+    }
   });
 
 for (const option of managerOptions({

@@ -152,7 +152,7 @@ export const runSubcommand = new Command('run')
       passphraseFile: _passphraseFile,
       ...request
     } = options;
-    if (inFull !== undefined) (await import('../../runner/in-full.ts')).writeInFull(inFull, reports);
+    if (inFull !== undefined) await (await import('../../runner/in-full.ts')).writeInFull(inFull, reports);
     if (lastFailed && request.ledgerBranch !== undefined) {
       // A machine of CI has earlier results only in the ledger of that branch.
       const { fetchLedger } = await import('../../records/nights/ci/ledger-branch.ts');

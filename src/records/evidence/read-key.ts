@@ -1,15 +1,26 @@
-// Where a private key comes from: a file or a file descriptor, never an argument or a variable, which other processes can read.
+// Where a private key comes from: a file, a file descriptor or a variable. Never an argument, which every user can read.
 import { closeSync, readFileSync, statSync } from 'node:fs';
 import { usage } from '../../support/errors.ts';
 import { decodeText } from '../../support/read-text.ts';
 import { systemReason } from '../../support/system-error.ts';
-import { parseSigningKey } from './format/keys.ts';
+import { parseSigningKey, type SigningKey } from './format/keys.ts';
+import { findKeyFile } from './key-place.ts';
 
 /** Names the file with the private key. */
 const KEY_FILE_VARIABLE = 'SWARM_DRILL_SIGNING_KEY_FILE';
+/** Has the key itself, for a container. */
+const KEY_VARIABLE = 'SWARM_DRILL_SIGNING_KEY';
+
+let inVariable = '';
+
+/** Takes the key out of the environment, so that no drill and no other program inherits it. */
+export function takeKeyVariable(): void {
+  inVariable = process.env[KEY_VARIABLE] ?? '';
+  Reflect.deleteProperty(process.env, KEY_VARIABLE);
+}
 
 /**
- * Reads the key from the file or the descriptor with this number, else from the file that the environment names.
+ * Reads the key from the file or the descriptor with this number, else from the file that the environment names, else from its variable.
  * @returns the key with warnings; undefined if none is named
  * @throws DrillError `usage` for two sources, a file that can't be read, or something else than a key
  */
@@ -22,11 +33,19 @@ export async function readSigningKey(
       'expected one signing key, got both a file and a file descriptor',
       'Pass either --signing-key or --signing-key-fd, not both.',
     );
-  const source = descriptor ?? file ?? environment[KEY_FILE_VARIABLE] ?? '';
-  if (source === '') return undefined;
+  const source = descriptor ?? findKeyFile(file ?? environment[KEY_FILE_VARIABLE] ?? '');
+  if (source === '') return inVariable === '' ? undefined : { key: parseVariable(), warnings: [] };
   const from = typeof source === 'number' ? `file descriptor ${source}` : source;
   const key = parseSigningKey(decodeText(read(source, from), from), from);
   return { key, warnings: typeof source === 'number' ? [] : exposureWarnings(source) };
+}
+
+function parseVariable(): SigningKey {
+  if (inVariable.includes('-----BEGIN')) return parseSigningKey(inVariable, KEY_VARIABLE);
+  throw usage(
+    `${KEY_VARIABLE} does not contain a private key (PEM)`,
+    `Set it to the contents of the key file, or set ${KEY_FILE_VARIABLE} to the file's path instead.`,
+  );
 }
 
 function read(source: string | number, from: string): Buffer {

@@ -7,6 +7,7 @@ import type { OtherImages } from '../../sources/asked.ts';
 import { runNameAt } from '../../support/clock.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { runCommand } from '../../support/project.ts';
+import { ignoreReports } from '../ignore-reports.ts';
 
 export interface RunSettings extends Pick<
   RunOptions,
@@ -83,7 +84,7 @@ export function settingsIn(
 
 /** Creates a directory named after the current time (UTC); a second run in the same second gets `-2`. */
 export async function createRunDirectory(reports: string, suffix = ''): Promise<string> {
-  await mkdir(reports, { recursive: true });
+  await ignoreReports(reports);
   const name = `${runNameAt()}${suffix}`;
   for (let turn = 1; ; turn++) {
     const directory = join(reports, turn === 1 ? name : `${name}-${turn}`);

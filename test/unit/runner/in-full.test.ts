@@ -20,19 +20,21 @@ afterEach(async () => {
 test('gets whole lines, and only its owner reads it', async () => {
   const file = join(directory, 'said.log');
   await writeFile(file, '', { mode: 0o644 });
-  writeInFull(file, join(directory, 'reports'));
+  await writeInFull(file, join(directory, 'reports'));
   expect(harmless('duplicate entry Tulip')).toBe('duplicate entry …');
   harmless('no space left on device');
   expect((await readFile(file, 'utf8')).replace(/^\S+ /, '')).toBe('duplicate entry Tulip\n');
   expect((await stat(file)).mode & 0o777).toBe(0o600);
 });
 
-test('is refused among the reports, as a folder, and as something that is no file', () => {
+test('is refused among the reports, as a folder, and as something that is no file', async () => {
   const reports = join(directory, 'reports');
-  expect(() => writeInFull(join(reports, 'said.log'), reports)).toThrow(/inside the reports directory/);
-  expect(() => writeInFull(directory, reports)).toThrow(/--in-full .*directory/);
+  await expect(writeInFull(join(reports, 'said.log'), reports)).rejects.toThrow(
+    /inside the reports directory/,
+  );
+  await expect(writeInFull(directory, reports)).rejects.toThrow(/--in-full .*directory/);
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
-  expect(() => writeInFull(pipe, reports)).toThrow(/--in-full/);
+  await expect(writeInFull(pipe, reports)).rejects.toThrow(/--in-full/);
   expect(process.env[IN_FULL]).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Drill } from '../../../drill/plan.ts';
 import type { MachineNeeds } from '../../../drill/conditions.ts';
-import { findNotIgnored } from '../../../support/not-ignored.ts';
+import { findNotIgnored } from '../../../support/git-ignore.ts';
 import { pathInShell } from '../../../support/program/shell.ts';
 import type { CiKind } from './kinds.ts';
 
