@@ -1,6 +1,5 @@
 // After a red night: looks backwards for the newest stored backup from which everything comes back.
-import { readFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
 import { describeNewer } from '../pipeline/verify/trends/change-facts.ts';
 import type { BackupPlan, StoredBackup } from '../drill/stored-plan.ts';
@@ -56,10 +55,14 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
         `${day.slice(0, 10)}: skipped this backup, because an earlier drill found that it lacks data of ${names}`,
       );
     } else {
-      const exitCode = await runDrills(selection, { ...request, at: day });
-      if (exitCode !== 0 && exitCode !== EXIT.finding) return exitCode;
-      const text = await readFile(join(reports, 'latest', drill.name, 'report.json'), 'utf8');
-      const { checks, failure } = JSON.parse(text) as Report;
+      // Not from `latest`, which may be another run by now.
+      const results: Report[] = [];
+      const exitCode = await runDrills(selection, { ...request, at: day }, [
+        { ended: async ({ drills }) => void results.push(...drills) },
+      ]);
+      const [result] = results;
+      if (!result || (exitCode !== 0 && exitCode !== EXIT.finding)) return exitCode;
+      const { checks, failure } = result;
       const failed = checks.filter(({ result }) => result === 'fail');
       if (isNewest) for (const check of failed) findings.add(nameInLedger(check));
       const isFinding = (check: StoredCheck): boolean =>

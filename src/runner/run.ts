@@ -7,16 +7,16 @@ import { missingImageNotices } from '../lab/named/missing.ts';
 import { openLabs } from '../lab/open.ts';
 import type { Drill } from '../drill/plan.ts';
 import type { RunOptions } from '../drill/runtime.ts';
+import type { RunObserver } from '../records/nights/observer.ts';
 import type { Seconds } from '../support/clock.ts';
 import { JobRunner } from './jobs/job-runner.ts';
 import { defaultJobs, measureEngines } from './jobs/engines.ts';
 import { startAhead } from './jobs/idle-process.ts';
-import { inStartOrder } from './jobs/schedule.ts';
+import { expectSeconds, inStartOrder } from './jobs/schedule.ts';
 import { findOwner } from '../terminal/confirm.ts';
 import { reportError } from '../terminal/exit-codes.ts';
 import { requireStartable } from './select/drill-files.ts';
 import type { Selection } from './select/selection.ts';
-import { expectSeconds } from './select/shard.ts';
 import { readLastTimes } from '../terminal/last-times.ts';
 import type { LineView } from '../terminal/line-view.ts';
 import { showPreparing } from '../terminal/preparing.ts';
@@ -48,10 +48,15 @@ export interface RunRequest
 
 /**
  * A run from its plan, which is recorded before anything starts, to its last message.
+ * @param more observers that the caller adds
  * @returns the exit code
  * @throws what kept the run from starting; later errors are reported here
  */
-export async function runDrills(selection: Selection, request: RunRequest): Promise<number> {
+export async function runDrills(
+  selection: Selection,
+  request: RunRequest,
+  more: readonly RunObserver[] = [],
+): Promise<number> {
   const { drills, shard } = selection;
   const { engine: engines, rto, rpo, json = false, ledgerBranch } = request;
   const view = createProgressView(json ? process.stderr : process.stdout);
@@ -72,7 +77,7 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   });
   for (const { name, plan } of drills)
     if (plan.formerly !== undefined) await inheritMemories(dirname(run.directory), name, plan.formerly);
-  const ending = { run, drills, observers: prepared.observe(run), print };
+  const ending = { run, drills, observers: [...prepared.observe(run), ...more], print };
   for (const observer of ending.observers) await observer.begins?.();
   // While the lab opens, one processor is free.
   const ofProject = drills.filter(({ name }) => !run.dumps?.[name] && !run.images);

@@ -79,11 +79,7 @@ export const runSubcommand = new Command('run')
     'exit with code 0 if no drill matches --tag, unless a drill had that tag in its last run',
   )
   .option('--last-failed', 'only drills whose last result in --reports was not "recovered"')
-  .option(
-    '--shard <part>',
-    'run only this shard, e.g. 2/3; drills are split by their last duration',
-    parseShard,
-  )
+  .option('--shard <part>', 'run only this shard, e.g. 2/3; drills are split by name', parseShard)
   .option(
     '--jobs <number>',
     'number of drills to run in parallel (default: one per core, if there is enough memory)',

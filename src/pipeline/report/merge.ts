@@ -14,7 +14,7 @@ import type { Report, Run } from './schema.ts';
 import { JOURNAL_FILE, readDrillReport, requireDrills, toJson, writeRunReport } from './write.ts';
 
 const SAME_INPUT =
-  '--shard divides drills by how long they took in earlier runs, so start every shard with the same drill names, tags and earlier results (the `reports` directory).';
+  '--shard divides the selected drills by name, so start every shard with the same drill files, names and tags.';
 
 /**
  * Copies the drills of each run into `target`, an empty directory, and writes the reports of the whole. A drill that the runs should

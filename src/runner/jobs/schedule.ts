@@ -1,6 +1,7 @@
 // Decides which drill starts next, and on which engine. Pure: job-runner.ts starts it.
 import type { Drill } from '../../drill/plan.ts';
 import type { Lab } from '../../lab/lab.ts';
+import type { LastResults } from '../../records/history/drill-history.ts';
 
 /** An open lab that drills may run on. */
 export interface DrillEngine {
@@ -70,3 +71,10 @@ export const inStartOrder = (drills: readonly Drill[], seconds: ReadonlyMap<stri
       Number(a.plan.runsAlone !== undefined) - Number(b.plan.runsAlone !== undefined) ||
       (seconds.get(b.name) ?? 0) - (seconds.get(a.name) ?? 0),
   );
+
+/** Returns the seconds that each drill will probably take, by name. A drill that never ran counts like the median of the others. */
+export function expectSeconds(drills: readonly Drill[], history: LastResults): ReadonlyMap<string, number> {
+  const known = drills.flatMap(({ name }) => history.get(name)?.result.total ?? []).sort((a, b) => a - b);
+  const median = known[known.length >> 1] ?? 1;
+  return new Map(drills.map(({ name }) => [name, history.get(name)?.result.total ?? median]));
+}

@@ -8,7 +8,7 @@ import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import { findDrills, requireStartable, tryToLoad } from './drill-files.ts';
-import { type Shard, splitForShard } from './shard.ts';
+import { drillsOfShard, type Shard } from './shard.ts';
 
 export interface Selectors {
   /** Of drills or files; none selects every drill. */
@@ -52,9 +52,13 @@ export async function select(selectors: Selectors): Promise<Selection> {
   if (tagged.length === 0 && selectors.passWithNoDrills && !hadTag) return { drills: [], history };
   if (tagged.length === 0) throw noneTagged(selectors, named);
   requireStartable(tagged);
-  const chosen = lastFailed ? tagged.filter(({ name }) => failedLast(history.get(name))) : tagged;
-  if (chosen.length === 0) throw noneFailed(tagged, history, reports);
-  return shard ? { ...splitForShard(chosen, shard, history), history } : { drills: chosen, history };
+  // Split first: shards may disagree on which drills have failed.
+  const ofShard = shard ? drillsOfShard(tagged, shard) : tagged;
+  const isDue = ({ name }: Drill): boolean => !lastFailed || failedLast(history.get(name));
+  const drills = ofShard.filter(isDue);
+  if (drills.length === 0) throw noneFailed(ofShard, history, reports);
+  const selection = tagged.filter(isDue).map(({ name }) => name);
+  return { drills, history, ...(shard && { shard: { ...shard, selection } }) };
 }
 
 /** A file that can't be loaded may be about any tag, unless they could be read. */

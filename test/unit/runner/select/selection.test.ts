@@ -1,6 +1,7 @@
 // Which drills a run has: by tag and by what they did when they last ran.
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { select, type Selectors } from '../../../../src/runner/select/selection.ts';
+import type { DrillResult } from '../../../../src/records/evidence/format/ledger.ts';
 import { readLastResults } from '../../../../src/records/history/drill-history.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
 import {
@@ -106,4 +107,41 @@ test('the last results are those of the newest run of each drill, without what c
   const history = await readLastResults(reports);
   expect([...history.keys()]).toEqual(['single-manager', 'total-loss']);
   expect(history.get('total-loss')?.result).toMatchObject({ verdict: 'not-recovered', total: 104.33 });
+});
+
+const SHARDED = ['methods.restic', 'single-manager', 'total-loss'];
+
+/** Returns what the first and the second of two shards run, each after a night of its own. */
+async function shardsAfter(
+  nights: readonly (readonly DrillResult[])[],
+  lastFailed = false,
+): Promise<string[][]> {
+  const parts: string[][] = [];
+  for (const [at, results] of nights.entries()) {
+    await remember(...night(MONDAY, results));
+    parts.push(await selected({ names: SHARDED, shard: { index: at + 1, of: 2 }, lastFailed }));
+  }
+  return parts;
+}
+
+test('shards with different histories run every drill once', async () => {
+  const first = [drillResult({ drill: 'methods.restic', total: 10 }), drillResult({ total: 900 })];
+  expect(await shardsAfter([first, [recovered('single-manager')]])).toEqual([
+    ['methods.restic', 'total-loss'],
+    ['single-manager'],
+  ]);
+});
+
+test('each shard repeats its own drills that failed', async () => {
+  const first = [failed('methods.restic'), failed('total-loss')];
+  expect(await shardsAfter([first, [failed('single-manager')]], true)).toEqual([
+    ['methods.restic', 'total-loss'],
+    ['single-manager'],
+  ]);
+});
+
+test('a shard records the whole selection, so that merging can detect a drill that no shard ran', async () => {
+  const shard = { index: 2, of: 3 };
+  const selection = await select({ names: SHARDED, tags: [], lastFailed: false, reports, shard });
+  expect(selection.shard).toEqual({ ...shard, selection: SHARDED });
 });
