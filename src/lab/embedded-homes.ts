@@ -1,11 +1,12 @@
 // Directories of embedded labs: finds labs whose owner is gone, and removes what they left.
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { seconds } from '../support/clock.ts';
 import { waitUntil } from '../support/poll.ts';
 import { cacheDirectory } from '../support/cache-directory.mjs';
-import { KEPT_MS, ownerIsAlive, ownerOf } from './labels.ts';
+import { KEPT_MS, ownerIsAlive, ownerIsGone, ownerOf } from './labels.ts';
 
 /** Marks a lab that outlives the process that opened it, and names that process. */
 export const KEPT = 'kept';
@@ -20,8 +21,9 @@ export const hostOfLab = (name: string): string =>
 export const cgroupOf = (home: string): string => `swarm-drill-${home.split('/').at(-1) ?? ''}`;
 
 /** Creates the directory of a lab together with its owner: another start would remove it without one. */
-export async function createHome(name: string): Promise<string> {
-  const home = join(runningDirectory(), name);
+export async function createHome(): Promise<string> {
+  // A process of another container may have the same id.
+  const home = join(runningDirectory(), `${process.pid}-${randomBytes(3).toString('hex')}`);
   await mkdir(runningDirectory(), { recursive: true });
   const unfinished = await mkdtemp(join(cacheDirectory(), 'opening-'));
   await writeFile(join(unfinished, 'owner'), ownerOf(process.pid));
@@ -104,8 +106,11 @@ export async function listKeptLabs(): Promise<string[]> {
 async function stateOf(home: string): Promise<'active' | 'kept' | 'over'> {
   const read = (name: string) => readFile(join(home, name), 'utf8').catch(() => undefined);
   const [owner, run] = [await read('owner'), await read(KEPT)];
-  if (!owner || !ownerIsAlive(owner)) return 'over';
-  return run === undefined || (run !== '' && ownerIsAlive(run)) ? 'active' : 'kept';
+  // The same time for both, so that a lab of another container is never taken for kept: its process id means nothing here.
+  const since =
+    (await stat(join(home, run === undefined ? 'owner' : KEPT)).catch(() => undefined))?.mtimeMs ?? NaN;
+  if (!owner || ownerIsGone(owner, since)) return 'over';
+  return run === undefined || (run !== '' && !ownerIsGone(run, since)) ? 'active' : 'kept';
 }
 
 async function endLab(home: string): Promise<void> {

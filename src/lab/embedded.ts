@@ -1,6 +1,5 @@
 // The embedded lab: a Docker engine in separate namespaces, for machines without one (Linux, root). Its data root is new for each run, and has
 // only links to the layers in the cache.
-import { randomBytes } from 'node:crypto';
 import { utimes } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
@@ -70,7 +69,7 @@ export async function openEmbedded(
   );
   // The vault runs on the lab's engine, its clients in the nodes.
   const ofLab = [nodeRecipe, toolsRecipe, ...versions.map(nodeRecipeOf)];
-  const home = await createHome(`${process.pid}-${randomBytes(3).toString('hex')}`);
+  const home = await createHome();
   const data = join(home, 'data');
   const loads = new Map([...ofLab, ...ofNodes].map((recipe) => [localReference(recipe), loadOf(recipe)]));
   const unpacked = await provideImages(

@@ -3,7 +3,7 @@ export { ownerIsAlive, ownerIsGone, ownerOf } from '../support/owner.ts';
 
 /** On everything of a run, with the run's id. */
 export const RUN_LABEL = 'swarm-drill.run';
-/** The process that owns the object: `host:pid:start time`. */
+/** The process that owns the object: see `ownerOf`. */
 export const OWNER_LABEL = 'swarm-drill.owner';
 /** On what `--keep` leaves. */
 export const KEPT_LABEL = 'swarm-drill.kept';

@@ -7,7 +7,7 @@ import { nameOfLab } from '../lab/embedded-homes.ts';
 import type { LabFacts } from '../lab/lab.ts';
 import { KEPT_MS } from '../lab/labels.ts';
 import { cacheDirectory } from '../support/cache-directory.mjs';
-import { isOfThisHost, ownerIsAlive, ownerOf } from '../support/owner.ts';
+import { isVisible, ownerIsAlive, ownerOf, tagOf } from '../support/owner.ts';
 import { parseLoosely } from '../support/parse-loosely.ts';
 
 interface Timer {
@@ -46,7 +46,7 @@ export async function removeKeptLater(
       engine,
       owner: ownerOf(started.pid),
     };
-    await writeFile(join(timers(), String(started.pid)), JSON.stringify(timer));
+    await writeFile(join(timers(), tagOf(started.pid)), JSON.stringify(timer));
   }
 }
 
@@ -56,14 +56,14 @@ export async function endTimers(removed: {
   readonly all: boolean;
   readonly engine: string | undefined;
 }): Promise<void> {
-  for (const pid of await readdir(timers()).catch(() => [])) {
-    const file = join(timers(), pid);
+  for (const name of await readdir(timers()).catch(() => [])) {
+    const file = join(timers(), name);
     const {
       lab,
       engine,
       owner = '',
     } = (parseLoosely(await readFile(file, 'utf8').catch(() => '')) ?? {}) as Partial<Timer>;
-    if (!isOfThisHost(owner)) continue;
+    if (!isVisible(owner)) continue;
     const isAlive = ownerIsAlive(owner);
     const isRemoved =
       (removed.all || lab === removed.lab) && (engine === undefined || engine === removed.engine);

@@ -1,7 +1,6 @@
 // Reports that are built after the run: of a run that was killed, and of several that are merged. Both are sealed then.
 import { existsSync } from 'node:fs';
 import { cp, realpath } from 'node:fs/promises';
-import { hostname } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import type { EvidenceTools } from '../records/evidence/begin-run.ts';
 import {
@@ -17,12 +16,12 @@ import { type PlanRecord, readPlan } from '../records/evidence/format/plan.ts';
 import { plansOf, readRun, requireReadable, type StoredRun } from '../records/evidence/format/run.ts';
 import { readLedger } from '../records/history/ledger.ts';
 import type { SealRequest } from '../records/evidence/statement/build.ts';
-import { ownerIsAlive } from '../lab/labels.ts';
 import { mergeRuns, recordMissing } from '../pipeline/report/merge.ts';
 import type { Run } from '../pipeline/report/schema.ts';
 import { forgetUnreported, readUnreported } from '../pipeline/report/unreported.ts';
 import { writeRunReport } from '../pipeline/report/write.ts';
 import { reasonOf, usage } from '../support/errors.ts';
+import { isVisible, ownerIsAlive } from '../support/owner.ts';
 import { asReachedHere } from '../support/project.ts';
 import { initialApproval, type Print, sealPages } from './evidence.ts';
 
@@ -39,7 +38,7 @@ export async function rebuildRun(directory: string, tools: EvidenceTools, print:
   if (plan) {
     const start = await findStart(path);
     // A run of another machine is taken as ended: its files would not be here otherwise.
-    if (start?.host === hostname() && ownerIsAlive(start.owner))
+    if (start && isVisible(start.owner) && ownerIsAlive(start.owner))
       throw usage(
         `the run in ${directory} is still in progress, as process ${start.pid}`,
         'Wait until the run ends, or stop that process. Then repeat this command.',

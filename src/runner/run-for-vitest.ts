@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
 import { JOURNAL_FILE, writeDrillReport } from '../pipeline/report/write.ts';
 import { describeError, hintOf, reasonOf } from '../support/errors.ts';
+import { takeLock } from '../support/lock.mjs';
 import type { FileReports } from '../vitest/started-drills.ts';
 import { recordNotStarted } from './jobs/post-mortem.ts';
 import { rememberAside } from './jobs/remember-aside.ts';
@@ -27,6 +28,9 @@ export async function runForVitest(files: readonly string[], reports: string): P
   using _listening = onInterrupt(interruption);
   process.stdin.once('end', interruption.stopGracefully).resume();
   const drills = await findDrills(files);
+  // Every vitest writes to the same directory, and reads its verdicts from there. The lock ends with this process.
+  const waitFor = () => view.print('another vitest is running drills of this project: waiting until it ends');
+  await takeLock(join(reports, 'vitest'), { waiting: waitFor, signal: interruption.signal });
   const run = await prepareRun(drills, resolve(reports));
   const waiting = new Set(drills);
   const tellOf = async (file: string): Promise<void> => {

@@ -1,10 +1,9 @@
 // Where private folders are, and their names, which say whose they are: in memory, since what was on a disk can be read there after its removal.
 import { access, constants, mkdir, stat, statfs } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 import { cacheDirectory } from './cache-directory.mjs';
-import { ownerOf } from './owner.ts';
-import { sha256 } from './sha256.ts';
+import { ownerOfTag, tagOf } from './owner.ts';
 
 /** Types of file systems in memory, as statfs(2) has them. */
 export const IN_MEMORY = [0x01_02_19_94, 0x85_84_58_f6];
@@ -41,18 +40,11 @@ export function everyPlace(): ReadonlySet<string> {
   return new Set([...ofUser, SHARED_MEMORY, resolve(cacheDirectory()), resolve(tmpdir())]);
 }
 
-/** Short, because the path of a socket has at most 107 characters, and the names of hosts may have 64. */
-const hostPart = (): string => sha256(hostname()).slice(0, 8);
-
 /** @param unique six hexadecimal digits */
-export function nameOfFolder(pid: number, unique: string): string {
-  const [, , began = ''] = ownerOf(pid).split(':');
-  return `swarm-drill-${hostPart()}-${pid}-${began}-${unique}`;
-}
+export const nameOfFolder = (pid: number, unique: string): string => `swarm-drill-${tagOf(pid)}-${unique}`;
 
 /** Returns the owner, as `ownerOf` does, that the name of a private folder has; undefined for any other name. */
 export function ownerIn(name: string): string | undefined {
-  const [, host, pid, began] = /^swarm-drill-([\da-f]{8})-(\d+)-(\d*)-[\da-f]{6}$/.exec(name) ?? [];
-  if (host === undefined) return undefined;
-  return `${host === hostPart() ? hostname() : host}:${pid}:${began}`;
+  const [, tag] = /^swarm-drill-([\da-f]{8}-\d+-\d*)-[\da-f]{6}$/.exec(name) ?? [];
+  return tag === undefined ? undefined : ownerOfTag(tag);
 }

@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { appendFile, mkdtemp, open, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { tagOf } from './owner.ts';
 
 /** Writes `text` to `file`. @throws what the file system says; the previous file is unchanged then */
 export const writeAtomically = (file: string, text: string | Uint8Array): Promise<void> =>
@@ -37,7 +38,8 @@ export async function isDevice(file: string): Promise<boolean> {
 }
 
 async function replace(file: string, write: Write): Promise<void> {
-  const temporary = `${file}.${process.pid}.tmp`;
+  // Containers that share a directory often have the same process id.
+  const temporary = `${file}.${tagOf(process.pid)}.tmp`;
   await rm(temporary, { force: true });
   try {
     await write(temporary);

@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { unreachableReason } from '../lab/engine/connect.ts';
 import { DrillError, finding, reasonOf } from '../support/errors.ts';
-import { isOfThisHost, ownerIsAlive, ownerOf } from '../support/owner.ts';
+import { isVisible, ownerIsAlive, ownerOf } from '../support/owner.ts';
 import { currentSignal, step } from '../support/trace.ts';
 import { removeUnsealedKey } from './autolock/unseal.ts';
 import { unfinished } from './engine/change-data-root.ts';
@@ -130,7 +130,7 @@ export async function recoverInterrupted(manager: Manager, next: NextCommand, un
   if (!operation) return undefined;
   const { what, since } = operation;
   // Commands in different network namespaces, such as a service with PrivateNetwork, don't wait for each other.
-  if (owner !== undefined && owner !== ownerOf(process.pid) && isOfThisHost(owner) && ownerIsAlive(owner))
+  if (owner !== undefined && owner !== ownerOf(process.pid) && isVisible(owner) && ownerIsAlive(owner))
     throw new DrillError(`a ${what} on ${manager.name} has been running since ${since}`, {
       code: 'busy',
       hint: 'Wait until that operation has finished.',

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { tagOf } from '../../src/support/owner.ts';
 import { swarmDrill } from '../support/program.ts';
 
 let directory: string;
@@ -21,8 +22,9 @@ const record = (name: string, ...args: string[]) =>
   );
 
 test("without an engine, it exits with code 0, and leaves only a header in place of yesterday's manifest", async () => {
-  const [name, active] = ['manifest.json.gz', `manifest.json.gz.${process.pid}.tmp`];
-  for (const file of [name, active, `${name}.99999999.tmp`]) await writeFile(join(directory, file), 'old');
+  const [name, active] = ['manifest.json.gz', `manifest.json.gz.${tagOf(process.pid)}.tmp`];
+  for (const file of [name, active, `${name}.${tagOf(99_999_999)}.tmp`])
+    await writeFile(join(directory, file), 'old');
   const { exitCode, stdout, stderr } = await record(name);
   expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
   expect(stderr).toContain('warning: no complete manifest was written');

@@ -143,10 +143,7 @@ describe(
       const { run } = await startExample();
       const other = (line: string) => host.shell(`cd ~/example; ${line}`);
       const blind = await other(inContainer('clean').replace('--pid host', ''));
-      expect(blind).toMatchObject({
-        exitCode: 64,
-        stderr: expect.stringContaining('Add --pid host') as string,
-      });
+      expect(blind.stdout).toContain('its run is still active');
       expect((await other(inContainer('clean'))).stdout).toContain('its run is still active');
       expect(await other(inContainer('run example --wait 0'))).toMatchObject({ exitCode: 75 });
 

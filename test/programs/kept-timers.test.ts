@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { endTimers, removeKeptLater } from '../../src/runner/kept-timers.ts';
-import { ownerIsAlive, ownerOf } from '../../src/support/owner.ts';
+import { ownerIsAlive, ownerOfTag } from '../../src/support/owner.ts';
 
 test('only the timer of the lab that was removed ends', async () => {
   const cache = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
@@ -16,8 +16,8 @@ test('only the timer of the lab that was removed ends', async () => {
     await rm(cache, { recursive: true });
   });
   await removeKeptLater([{ kind: 'engine', host: engine }], 'monday');
-  const [pid] = await readdir(join(cache, 'timers'));
-  const timer = ownerOf(Number(pid));
+  const [tag = ''] = await readdir(join(cache, 'timers'));
+  const timer = ownerOfTag(tag);
 
   await endTimers({ lab: 'tuesday', all: false, engine });
   await endTimers({ lab: 'monday', all: false, engine: 'unix:///elsewhere/docker.sock' });

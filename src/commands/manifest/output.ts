@@ -1,11 +1,11 @@
 // Where the manifest goes: a private file that is replaced atomically, or a stream.
 import { createWriteStream } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { isNamedAsManifest } from '../../sources/manifest-name.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
-import { ownerIsAlive, ownerOf } from '../../support/owner.ts';
+import { ownerIsGone, ownerOfTag, tagOf } from '../../support/owner.ts';
 import { isDevice, replaceAtomically } from '../../support/write-file.ts';
 import type { Header } from '../../pipeline/verify/production/manifest/format.ts';
 import { writeManifest } from '../../pipeline/verify/production/manifest/write.ts';
@@ -32,16 +32,18 @@ export async function invalidateOutput(output: string, header: Header): Promise<
   }
 }
 
-/** The suffix that `replaceAtomically` uses, with a process id. */
-const TEMPORARY = String.raw`\.(\d+)\.tmp`;
+/** The suffix that `replaceAtomically` uses, with the tag of a process. */
+const TEMPORARY = String.raw`\.([\da-f-]+)\.tmp`;
 
 /** Spares the file of another run that is still active. */
 export async function removeTemporaryFiles(output: string): Promise<void> {
   const pattern = new RegExp(`^${escapeRegExp(basename(output))}${TEMPORARY}$`);
   for (const name of await readdir(dirname(output))) {
-    const pid = Number(pattern.exec(name)?.[1] ?? 0);
-    if (pid === process.pid || (pid > 0 && !ownerIsAlive(ownerOf(pid))))
-      await rm(join(dirname(output), name), { force: true });
+    const [, tag] = pattern.exec(name) ?? [];
+    if (tag === undefined) continue;
+    const path = join(dirname(output), name);
+    const since = (await stat(path).catch(() => undefined))?.mtimeMs ?? NaN;
+    if (tag === tagOf(process.pid) || ownerIsGone(ownerOfTag(tag), since)) await rm(path, { force: true });
   }
 }
 

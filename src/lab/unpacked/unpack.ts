@@ -20,7 +20,7 @@ export async function unpack(
   known: readonly UnpackedImage[],
   signal: AbortSignal,
 ): Promise<void> {
-  const home = await createHome(`${process.pid}-build`);
+  const home = await createHome();
   const data = join(home, 'data');
   try {
     await linkImages(data, known, { hasNames: false });

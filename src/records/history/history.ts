@@ -1,6 +1,5 @@
 // All runs of a directory of reports: those of the ledger, and older ones that have only a run.json. The line of a run's end has all of its
 // results, so it is parsed only when the run is asked for: a status needs the newest of a thousand.
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { listClosed } from '../evidence/format/closings.ts';
 import { FILES_HERE } from '../evidence/format/files.ts';
@@ -18,7 +17,7 @@ import { groupBy, iterate } from '../../support/backports/backports.ts';
 import { findBreaks, parseEntry, parseLedger, readLedgerText, wholeLines } from './ledger.ts';
 import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
-import { ownerIsAlive } from '../../support/owner.ts';
+import { isVisible, ownerIsAlive } from '../../support/owner.ts';
 import { type PastResult, type PastRun, type RunState, runWithoutEnd } from './past-run.ts';
 
 export type History = Awaited<ReturnType<typeof readHistory>>;
@@ -209,13 +208,14 @@ const known = (run: PastRun) => ({ ...run, describe: () => run });
 
 /** Longest time that a run is taken for running: what hangs for longer did not end. */
 const LONGEST_RUN_MS = 24 * 3_600_000;
-/** The same for a run of another machine, of which only the ledger says something. */
+/** The same for a run of another machine or container, of which only the ledger says something. */
 const LONGEST_RUN_ELSEWHERE_MS = 12 * 3_600_000;
 
-function stateOf({ host, owner, at, directory }: StartEntry, reports: string): RunState {
+function stateOf({ owner, at, directory }: StartEntry, reports: string): RunState {
   if (readUnreported(join(reports, directory)) !== undefined) return 'did not end';
   const age = Date.now() - Date.parse(at);
-  const isRunning =
-    host === hostname() ? age <= LONGEST_RUN_MS && ownerIsAlive(owner) : age <= LONGEST_RUN_ELSEWHERE_MS;
+  const isRunning = isVisible(owner)
+    ? age <= LONGEST_RUN_MS && ownerIsAlive(owner)
+    : age <= LONGEST_RUN_ELSEWHERE_MS;
   return isRunning ? 'running' : 'did not end';
 }

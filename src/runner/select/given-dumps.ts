@@ -1,6 +1,6 @@
 // `run backups/shop.dump`: writes the drill file that the user has not written, among the reports.
 import { mkdir, realpath } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { OF_DAMAGED_DUMP, type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
 import { kindOfImage } from '../../databases/recognise.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
@@ -11,6 +11,7 @@ import { requireKey } from '../../sources/archives/decrypt.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
 import { withoutEncryption } from '../../support/file-extensions.ts';
+import { sha256 } from '../../support/sha256.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { yamlLine } from '../../support/yaml.ts';
 
@@ -36,7 +37,6 @@ export async function writeDumpDrills(
   options: DumpOptions,
 ): Promise<GivenDump[]> {
   const { reports, image, key, passphraseFile } = options;
-  const base = resolve(reports, 'dumps');
   const dumps: GivenDump[] = [];
   for (const path of new Set(paths)) {
     const real = await realpath(path);
@@ -56,10 +56,12 @@ export async function writeDumpDrills(
     });
     const entry = { ...alone.entry(pattern), ...(image !== undefined && { image }) };
     const name = nameOfDump(path, [...taken, ...dumps.map((one) => one.name)]);
-    const file = join(base, `${name}.drill.yml`);
-    await mkdir(base, { recursive: true });
     const fields = [{ from }, { restore: { db: entry } }, { unused: { '/*': 'not on the command line' } }];
-    await writeAtomically(file, fields.map((one) => `${yamlLine(one)}\n`).join(''));
+    const text = fields.map((one) => `${yamlLine(one)}\n`).join('');
+    // The drill's process reads the file again, and another run may have a dump that gets the same name.
+    const file = resolve(reports, 'dumps', sha256(text).slice(0, 12), `${name}.drill.yml`);
+    await mkdir(dirname(file), { recursive: true });
+    await writeAtomically(file, text);
     const flags = Object.entries({ '--image': image, '--key': key, '--passphrase-file': passphraseFile });
     dumps.push({
       name,

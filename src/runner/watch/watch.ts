@@ -6,6 +6,7 @@ import type { RunOptions } from '../../drill/runtime.ts';
 import { chooseEngines } from '../../lab/choose-engine.ts';
 import { openLabs } from '../../lab/open.ts';
 import { usage } from '../../support/errors.ts';
+import { takeLock } from '../../support/lock.mjs';
 import { siblingModule } from '../../support/project.ts';
 import { startDrillProcess } from '../jobs/drill-process.ts';
 import { rememberAside } from '../jobs/remember-aside.ts';
@@ -30,6 +31,10 @@ export interface WatchRequest extends Partial<Pick<RunOptions, 'engineVersion' |
 /** Ends when somebody ends it. @throws DrillError `usage` unless the name is that of one drill */
 export async function watchDrill(name: string, request: WatchRequest): Promise<void> {
   let drill = await findOne(name);
+  // Two would overwrite each other's journal. The lock ends with this process.
+  await takeLock(join(request.reports, 'watch', drill.name), {
+    waiting: () => console.log(`another process is watching ${drill.name}: waiting until it ends`),
+  });
   for (;;) {
     const next = await watchInLab(drill, request);
     if (!next) break;

@@ -6,7 +6,7 @@ import { connect, connectInside, unreachableReason } from '../../lab/engine/conn
 import type { Engine } from '../../lab/engine/engine.ts';
 import { isConflict, isNotFound, unlessNotModified } from '../../lab/engine/errors.ts';
 import { dialThrough } from '../../lab/engine/process.ts';
-import { OWNER_LABEL, ownerIsAlive, ownerOf, RUN_LABEL } from '../../lab/labels.ts';
+import { OWNER_LABEL, ownerIsGone, ownerOf, RUN_LABEL } from '../../lab/labels.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import type { Scope } from '../../support/scope.ts';
@@ -103,9 +103,9 @@ export const HELPER_LABEL = 'swarm-drill.helper-of';
 /** Starts a container that only mounts the node's volumes. @returns its id */
 async function startHelper(outer: Engine, node: ContainerInspection, scope: Scope): Promise<string> {
   const filters = { label: [`${HELPER_LABEL}=${node.Id}`] };
-  for (const { Id, Labels } of await outer.containers.list({ all: true, filters }))
+  for (const { Id, Labels, Created } of await outer.containers.list({ all: true, filters }))
     // Left by a command that was killed; it would hold the volumes for ever.
-    if (!ownerIsAlive(Labels[OWNER_LABEL] ?? ''))
+    if (ownerIsGone(Labels[OWNER_LABEL] ?? '', Created * 1000))
       await outer.containers.remove(Id, { keepVolumes: true }).catch(ignoreGone);
   const name = `swarm-drill-helper-${process.pid}-${randomBytes(3).toString('hex')}`;
   scope.defer('remove the helper', () => outer.containers.remove(name, { keepVolumes: true }));

@@ -1,10 +1,10 @@
 // Where a swarm file is written to and read from: a file of this machine for the commands, memory for a drill.
 import { createReadStream } from 'node:fs';
-import { open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { ownerIsAlive, ownerOf } from '../../support/owner.ts';
+import { ownerIsGone, ownerOf } from '../../support/owner.ts';
 import { syncDirectory } from '../../support/write-file.ts';
 
 export interface SwarmFileSource {
@@ -55,11 +55,14 @@ export function fileTarget(path: string): BackupTarget {
   };
 }
 
-/** Removes what programs of this host were writing there when they were killed. */
+/** Removes what programs were writing there when they were killed. */
 async function removeAbandoned(directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
     const owner = PART.exec(name)?.groups?.['owner']?.replaceAll('~', ':');
-    if (owner !== undefined && !ownerIsAlive(owner)) await rm(join(directory, name), { force: true });
+    if (owner === undefined) continue;
+    const path = join(directory, name);
+    const since = (await stat(path).catch(() => undefined))?.mtimeMs ?? NaN;
+    if (ownerIsGone(owner, since)) await rm(path, { force: true });
   }
 }
 

@@ -1,6 +1,6 @@
 // Keeps next to the drill which expectations hold without any data, until something changes that decides it. People commit the file, and other
 // machines read it: nothing in it depends on the machine that wrote it.
-import { open, writeFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { posix, relative } from 'node:path';
 import { z } from 'zod';
 import { isShownAs } from '../../../drill/shown-text.ts';
@@ -9,6 +9,7 @@ import { besideDrill } from '../../../support/beside-drill.ts';
 import { utcNow } from '../../../support/clock.ts';
 import { readText } from '../../../support/read-text.ts';
 import { sha256 } from '../../../support/sha256.ts';
+import { writeAtomically } from '../../../support/write-file.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { listReplaced } from '../../../project/drill-file/other-images.ts';
 import { type HostFile, listFiles } from '../../deploy/host-files.ts';
@@ -75,7 +76,7 @@ async function write(restored: RestoredStacks, drillFile: string, proof: Proof):
   // The file is about the images of the compose files.
   if (listReplaced(restored.session.stacks).length > 0) return;
   const file = fileOf(drillFile);
-  await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
+  await writeAtomically(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () => console.log(describeProof(proof, restored, file)),
     () => undefined,
   );
