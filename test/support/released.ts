@@ -14,6 +14,19 @@ const RELEASED = join(ROOT, 'test/fixtures/released');
 /** Returns the path of a sample, which no test may change. */
 export const released = (file: string): string => join(RELEASED, file);
 
+/** The releases of which there is a swarm file. */
+export const WITH_SWARM_FILE = [
+  'f6ad09a',
+  '5cb3cbe',
+  '31c85e4',
+  '3849aa63',
+  '3110a09c',
+  '1b8b5ce4',
+  'ad511642',
+  'e35e4509',
+  '5554c7c5',
+];
+
 /** Returns the files of a swarm directory that a stopped engine left, by path. */
 export async function releasedDirectory(commit: string): Promise<ReadonlyMap<string, Buffer>> {
   const identity = (await readFile(released('identity.txt'), 'utf8')).trim();

@@ -5,7 +5,7 @@ import { ignoreNotFound } from '../../../src/lab/engine/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { Site } from '../../../src/lab/swarm/site.ts';
 import { Swarm } from '../../../src/lab/swarm/swarm.ts';
-import { released } from '../../support/released.ts';
+import { released, WITH_SWARM_FILE } from '../../support/released.ts';
 import {
   type Outcome,
   containerOf,
@@ -16,17 +16,6 @@ import {
   startService,
 } from '../../support/swarm-backup-stage.ts';
 
-const COMMITS = [
-  'f6ad09a',
-  '5cb3cbe',
-  '31c85e4',
-  '3849aa63',
-  '3110a09c',
-  '1b8b5ce4',
-  'ad511642',
-  'e35e4509',
-  '5554c7c5',
-];
 const ADDRESS = '172.30.77.11';
 /** That of the service `web`. */
 const IMAGE = 'swarm-drill/tools:d34bcbe57fab6d73';
@@ -46,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => scope[Symbol.asyncDispose]());
 
-test.for(COMMITS)('restores a swarm file of %s, with its secret', async (commit) => {
+test.for(WITH_SWARM_FILE)('restores a swarm file of %s, with its secret', async (commit) => {
   const node = await site.startNode({ name: 'manager-1', role: 'manager' });
   const swarm = new Swarm(site, [node]);
   await node.exec(['docker', 'tag', swarm.imageOf('tools'), IMAGE]);

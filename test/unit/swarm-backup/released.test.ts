@@ -11,7 +11,7 @@ import { readSwarmFile } from '../../../src/swarm-backup/file/read.ts';
 import type { OpeningKey } from '../../../src/swarm-backup/file/seal.ts';
 import { fileSource } from '../../../src/swarm-backup/file/target.ts';
 import { unpackToStaging } from '../../../src/swarm-backup/replace.ts';
-import { released } from '../../support/released.ts';
+import { released, WITH_SWARM_FILE } from '../../support/released.ts';
 
 let home: string;
 beforeEach(async () => {
@@ -22,17 +22,7 @@ afterEach(() => rm(home, { recursive: true }));
 const secret = async (file: string): Promise<string> => (await readFile(released(file), 'utf8')).trim();
 const byIdentity = async (): Promise<OpeningKey> => ({ identities: [await secret('identity.txt')] });
 
-describe.for([
-  'f6ad09a',
-  '5cb3cbe',
-  '31c85e4',
-  '3849aa63',
-  '3110a09c',
-  '1b8b5ce4',
-  'ad511642',
-  'e35e4509',
-  '5554c7c5',
-])('a swarm file of %s', (commit) => {
+describe.for(WITH_SWARM_FILE)('a swarm file of %s', (commit) => {
   test('is unpacked, and has all that an engine needs', async () => {
     const manager = { root: localDataRoot(home) } as unknown as Manager;
     const file = { source: fileSource(released(`${commit}/swarm.age`)), openWith: await byIdentity() };
