@@ -210,6 +210,23 @@ volumes: { share: { driver_opts: { type: nfs, o: 'password=tulip', device: ':/ex
   expect(deployed).toMatch(/net\/tun.*no-new-privileges|no-new-privileges.*net\/tun/);
 });
 
+test.for([
+  [[], false],
+  [['web'], true],
+] as const)('with allow: %j, a service stays privileged: %s', async ([allowed, isPrivileged]) => {
+  await write({
+    [FILE]: 'services: { web: { image: nginx, privileged: true, devices: [/run/../dev/sda] } }',
+  });
+  const project = await readComposeProject(join(home, FILE), {});
+  const { config } = adaptProject(project, {
+    node: { processors: 2, subnets: [] },
+    leftOut: new Set(),
+    allowed,
+  });
+  expect(JSON.stringify(config).includes('"privileged":true')).toBe(isPrivileged);
+  expect(JSON.stringify(config)).not.toContain('sda');
+});
+
 test('the lab gets labels, and not the name of their file, which Compose 5.5 keeps', async () => {
   await write({ [FILE]: 'services: { web: { image: nginx, labels: { team: shop } } }' });
   const project = await readComposeProject(join(home, FILE), {});

@@ -37,7 +37,7 @@ export interface Seeded {
 
 /** @throws DrillError never a finding: no backup exists yet */
 export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope): Promise<Seeded> {
-  const { stacks, env, leftOut, nodes, targets } = drill.read;
+  const { stacks, env, leftOut, allowed, nodes, targets } = drill.read;
   const folder = await createPrivateFolder({ at: tmpdir() });
   scope.defer('remove the backup and the baseline', async () => {
     showFixtures(false);
@@ -45,7 +45,16 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   });
   showFixtures(true);
   const { ofProject } = drill;
-  const plain = { stacks, env, leftOut, nodes, swarm, ofProject, addedVolumes: addedVolumes(targets) };
+  const plain = {
+    stacks,
+    env,
+    leftOut,
+    allowed,
+    nodes,
+    swarm,
+    ofProject,
+    addedVolumes: addedVolumes(targets),
+  };
   await putFoldersOnDisk(plain);
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });

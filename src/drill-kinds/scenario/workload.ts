@@ -59,7 +59,7 @@ import { WrappedParts } from './stored-wrapped.ts';
 /** The fields of a drill file about the stacks, and commands that write and read the drill's own records. */
 export type StackOptions = Pick<
   BackupDrillInput,
-  'env' | 'secrets' | 'configs' | 'images' | 'leave-out' | 'unused' | 'manifest'
+  'env' | 'secrets' | 'configs' | 'images' | 'leave-out' | 'allow' | 'unused' | 'manifest'
 > &
   Partial<RecordCommands> & {
     /**

@@ -21,12 +21,13 @@ interface OnEmptySwarm {
 }
 
 export const sessionOn = (
-  { stacks, env, leftOut, nodes, targets }: ReadDrill,
+  { stacks, env, leftOut, allowed, nodes, targets }: ReadDrill,
   { swarm, found }: OnEmptySwarm,
 ): Session => ({
   stacks,
   env,
   leftOut,
+  allowed,
   nodes,
   swarm,
   addedVolumes: addedVolumes(targets),

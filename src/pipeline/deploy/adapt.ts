@@ -6,6 +6,7 @@ import type { ObjectFacts, ServiceFacts, StackFacts } from '../../project/compos
 import { isPerTask } from '../../project/mounts/data.ts';
 import { textOf } from '../../project/compose/raw.ts';
 import type { AddedVolumes } from '../../project/drill-file/targets.ts';
+import { mountsDevice } from './devices.ts';
 import {
   manual,
   type Need,
@@ -222,6 +223,19 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
         needs: needsOfLogDriver(logDriver),
         edit: inTask(({ LogDriver: _, ...task }) => task),
       },
+    ...service.mounts
+      .filter(({ kind, source }) => kind === 'bind' && mountsDevice(source))
+      .map(({ source, target }): Change => ({
+        difference: `has no device ${source}`,
+        needs: [{ kind: 'device', path: source, isOptional: true }],
+        edit: inTask(({ ContainerSpec, ...task }) => ({
+          ...task,
+          ContainerSpec: {
+            ...ContainerSpec,
+            Mounts: ContainerSpec?.Mounts?.filter(({ Target }) => Target !== target) ?? [],
+          },
+        })),
+      })),
     // The storage reports its servers once, not for each service.
     changesContainers(reach) && { edit: inTask((task) => taskWithReach(task, reach)) },
   ];

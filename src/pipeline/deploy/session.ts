@@ -31,6 +31,8 @@ export interface Stacks {
   readonly env: Readonly<Record<string, string>>;
   /** Full names of services that must not run in a drill. */
   readonly leftOut: ReadonlySet<string>;
+  /** The keys of `allow`: these services stay privileged. Default none. */
+  readonly allowed?: readonly string[] | undefined;
   readonly nodes: NodePlan;
 }
 
@@ -85,7 +87,10 @@ export interface Deployment {
   hold(): Promise<void>;
 }
 
-type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-out' | 'folder' | 'backup'> & {
+type StackFields = Pick<
+  BackupDrillInput,
+  'stack' | 'compose' | 'env' | 'leave-out' | 'allow' | 'folder' | 'backup'
+> & {
   readonly from?: Source | undefined;
   readonly nodes?: Topology | undefined;
   readonly dataOn?: PlannedNode['role'] | undefined;
@@ -140,6 +145,7 @@ export async function readStacks(
     stacks,
     env,
     leftOut,
+    allowed: Object.keys(fields.allow ?? {}),
     nodes: planNodes(
       servicesOf({ stacks, leftOut }),
       fields.nodes,

@@ -243,7 +243,7 @@ const Fields = z.strictObject({
     .record(text, text)
     .optional()
     .describe(
-      'with compose files in the backup: services that may be privileged or get devices or the engine, and paths outside of the project, each with the reason',
+      'services that stay privileged in the lab, each with the reason. With compose files in the backup, also services with devices, capabilities or the engine, and paths outside of the project',
     ),
   env: z
     .union([texts, Values, z.array(z.union([text, Values])).min(1)])

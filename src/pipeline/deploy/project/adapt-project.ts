@@ -6,7 +6,7 @@ import { needsOfReplaced, replacedVolume } from '../adapt.ts';
 import { manual, type Need, type ReportChange, requiredBy, type Requirement } from '../requirement.ts';
 import { SERVICE_LABEL } from '../../../lab/swarm/service/containers.ts';
 import { adaptNetworks } from './adapt-networks.ts';
-import { withoutMachine } from './without-machine.ts';
+import { withoutMachine, withoutPrivileged } from './without-machine.ts';
 import { changesContainers, type Reach, serviceWithReach } from '../reach.ts';
 
 export interface NodeFacts {
@@ -19,6 +19,8 @@ interface AdaptOptions {
   readonly node: NodeFacts;
   /** Full names of the services that the drill does not run. */
   readonly leftOut: ReadonlySet<string>;
+  /** The keys of `allow`: these services stay privileged. Default none. */
+  readonly allowed?: readonly string[] | undefined;
   readonly addedVolumes?: AddedVolumes | undefined;
   readonly reach?: Reach | undefined;
 }
@@ -36,7 +38,7 @@ export interface AdaptedProject {
 
 export function adaptProject(
   stack: StackFacts,
-  { node, leftOut, addedVolumes, reach }: AdaptOptions,
+  { node, leftOut, allowed = [], addedVolumes, reach }: AdaptOptions,
 ): AdaptedProject {
   const { name, services: written, secrets, configs } = stack.project?.config ?? {};
   const { networks, readdressed, differences, requirements } = adaptNetworks(stack, node.subnets);
@@ -64,7 +66,9 @@ export function adaptProject(
     for (const volume of added.keys()) volumes[volume] = { name: volume, external: true };
     const alone = withoutAbsent(fieldsOf(written), service.name, { running, report });
     requirements.push(...requiredBy('service', service.name, externalAddressesOf(alone, stack)));
-    const inLab = withoutMachine(withoutAddresses(alone, readdressed), node, report);
+    const portable = withoutMachine(withoutAddresses(alone, readdressed), node, report);
+    const isAllowed = allowed.includes(service.name) || allowed.includes(service.fullName);
+    const inLab = isAllowed ? portable : withoutPrivileged(portable, report);
     services[service.name] = asDeployed(
       changesContainers(reach) ? serviceWithReach(inLab, reach) : inLab,
       service,

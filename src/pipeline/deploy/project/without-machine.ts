@@ -1,6 +1,7 @@
 // Takes out of a service what belongs to production's machine: its devices, addresses, processors, profiles and log servers.
 import { type Fields, fieldsOf, isFields, listOf, textOf } from '../../../project/compose/raw.ts';
 import { LOGS_OF_THE_ENGINE } from '../adapt.ts';
+import { INSTEAD_OF_PRIVILEGED, isHarmlessDevice, mountsDevice, NOT_PRIVILEGED } from '../devices.ts';
 import {
   manual,
   type Need,
@@ -55,25 +56,28 @@ function needsOfField(field: string, value: string): Need[] {
   return highest > 0 ? [{ kind: 'cpus', count: highest + 1 }] : [];
 }
 
-/** The lab may be on production's machine, and see its disks and radio sticks. These devices have nothing of it. */
-const HARMLESS = /^\/dev\/(?:net\/tun|fuse|null|zero|u?random|shm(?:\/.*)?)$/;
-
 function withoutDevices({ devices, volumes, privileged }: Fields, report: ReportChange): Fields {
-  const isKept = (path: string, { isOptional }: { readonly isOptional: boolean }): boolean => {
-    const isDevice = /^\/dev(?:\/|$)|^[^/]+\/\w+=/.test(path) && !HARMLESS.test(path);
-    const need: Need = path.startsWith('/')
-      ? { kind: 'device', path, isOptional }
-      : manual(`the CDI device ${path}`);
-    if (isDevice) report(`has no device ${path}`, need);
-    return !isDevice;
-  };
-  const sourceOf = (one: unknown): string =>
-    isFields(one) ? textOf(one.source) : (textOf(one).split(':')[0] ?? '');
+  const without = (list: unknown, isDevice: (path: string) => boolean, isOptional: boolean) =>
+    listOf(list).filter((one) => {
+      const path = isFields(one) ? textOf(one.source) : (textOf(one).split(':')[0] ?? '');
+      if (!isDevice(path)) return true;
+      const need: Need = path.startsWith('/')
+        ? { kind: 'device', path, isOptional }
+        : manual(`the CDI device ${path}`);
+      report(`has no device ${path}`, need);
+      return false;
+    });
   return {
-    devices:
-      devices && listOf(devices).filter((one) => isKept(sourceOf(one), { isOptional: privileged === true })),
-    volumes: listOf(volumes).filter((one) => isKept(sourceOf(one), { isOptional: true })),
+    devices: devices && without(devices, (path) => !isHarmlessDevice(path), privileged === true),
+    volumes: without(volumes, mountsDevice, true),
   };
+}
+
+/** A privileged container has every device of its node, and so of the machine. */
+export function withoutPrivileged(fields: Fields, report: ReportChange): Fields {
+  if (fields.privileged !== true) return fields;
+  report(NOT_PRIVILEGED);
+  return { ...fields, ...INSTEAD_OF_PRIVILEGED, privileged: undefined, cap_drop: undefined };
 }
 
 /** An engine refuses a limit of more processors than it has. */

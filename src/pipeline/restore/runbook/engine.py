@@ -5,6 +5,7 @@ Everything else passes as it is. The runbook does not see its own container, whi
 """
 
 import json
+import posixpath
 import re
 import select
 import socket
@@ -56,7 +57,7 @@ def answer(client, engine, settings, report):
                 client.sendall(without_tools(read_all(upstream), settings["tool"]))
                 return
             start = START.match(head) if settings["leftOut"] else None
-            if start and left_out(settings, service := service_of(start[1], engine)):
+            if start and is_among(settings["leftOut"], service := service_of(start[1], engine)):
                 report(service, "not started, because the drill leaves it out")
                 client.sendall(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")
                 return
@@ -65,7 +66,7 @@ def answer(client, engine, settings, report):
             if edit:
                 spec = json.loads(read_body(client, head, rest))
                 for difference in edit(spec, settings, head):
-                    report(spec.get("Name", ""), difference)
+                    report(spec.get("Name") or (spec.get("Labels") or {}).get(SERVICE, "a container"), difference)
                 head, rest = with_body(head, spec)
             upstream.sendall(head + rest)
             if edit is None and HAS_INPUT.search(head):
@@ -173,7 +174,52 @@ def adapt_container(spec, settings, head):
     add(spec, "Env", variables)
     if own:
         spec["HostConfig"] = own
-    return adapt_ports(own)
+    return adapt_ports(own) + without_devices(own, settings) + without_privileged(own, spec["Labels"].get(SERVICE), settings)
+
+
+def is_harmless(path, settings):
+    return re.match(settings["devices"]["harmless"], normalised(path))
+
+
+def normalised(path):
+    return posixpath.normpath(re.sub("^/+", "/", path))
+
+
+def without_devices(own, settings):
+    """Removes the machine's devices from the host config of a container, or from the container of a service (devices.ts)."""
+    differences = []
+
+    def mounts_device(path):
+        return re.match("/dev(?:/|$)", normalised(path)) and not is_harmless(path, settings)
+
+    for field, path_of, is_device in (
+        ("Devices", lambda one: one.get("PathOnHost") or "", lambda path: not is_harmless(path, settings)),
+        ("Binds", lambda one: one.partition(":")[0] if ":" in one else "", mounts_device),
+        ("Mounts", lambda one: one.get("Source") or "", mounts_device),
+    ):
+        for one in [one for one in own.get(field) or [] if is_device(path_of(one))]:
+            own[field].remove(one)
+            differences.append(f"has no device {path_of(one)}")
+    if any([own.pop("DeviceCgroupRules", None), own.pop("DeviceRequests", None)]):
+        differences.append("runs without its device rules and GPUs")
+    for mount in own.get("Mounts") or []:
+        options = mount.get("VolumeOptions") or {}
+        driver = options.get("DriverConfig") or {}
+        if replaced := replaced_volume(driver.get("Name"), driver.get("Options")):
+            del options["DriverConfig"]
+            differences.append(f"{mount.get('Source')} is a local volume instead of {replaced}")
+    return differences
+
+
+def without_privileged(own, service, settings):
+    if not own.get("Privileged") or is_among(settings["devices"]["allowed"], service):
+        return []
+    instead = settings["devices"]["instead"]
+    # Docker's clients turn `systempaths` into these two lists.
+    own.update(Privileged=False, CapAdd=instead["cap_add"], CapDrop=[], MaskedPaths=[], ReadonlyPaths=[])
+    own["SecurityOpt"] = [one for one in instead["security_opt"] if not one.startswith("systempaths")]
+    own["DeviceCgroupRules"] = instead["device_cgroup_rules"]
+    return [settings["devices"]["says"]]
 
 
 def adapt_ports(host_config):
@@ -227,6 +273,8 @@ def replaced_volume(driver, options):
     kind = (options or {}).get("type", "none")
     if driver not in (None, "", "local"):
         return f"one of the driver {driver}"
+    if re.match("/dev(?:/|$)", device := normalised((options or {}).get("device") or "")) and kind != "tmpfs":
+        return f"the device {device}"
     return f"a share ({kind})" if kind not in ("none", "tmpfs", "") else None
 
 
@@ -259,9 +307,9 @@ def service_of(container, engine):
     return ((json.loads(body).get("Config") or {}).get("Labels") or {}).get(SERVICE)
 
 
-def left_out(settings, service):
+def is_among(names, service):
     """The drill may name a service as its compose file does: `mailer` for `shop_mailer`."""
-    return bool(service) and any(one in (service, service.partition("_")[2]) for one in settings["leftOut"])
+    return bool(service) and any(one in (service, service.partition("_")[2]) for one in names)
 
 
 def adapt_service(spec, settings, head):
@@ -269,7 +317,7 @@ def adapt_service(spec, settings, head):
     differences = []
     task = spec.get("TaskTemplate") or {}
     mode = spec.get("Mode") or {}
-    if left_out(settings, spec.get("Name")) and "Replicated" in mode:
+    if is_among(settings["leftOut"], spec.get("Name")) and "Replicated" in mode:
         mode["Replicated"] = {"Replicas": 0}
         differences.append("not started, because the drill leaves it out")
     replicated = mode.get("Replicated") or {}
@@ -297,12 +345,7 @@ def adapt_service(spec, settings, head):
     add(container, "Hosts", [f"{address} {name}" for name, address in hosts])
     add(container, "Mounts", mounts)
     add(container, "Env", variables)
-    for mount in container.get("Mounts") or []:
-        options = mount.get("VolumeOptions") or {}
-        driver = options.get("DriverConfig") or {}
-        if replaced := replaced_volume(driver.get("Name"), driver.get("Options")):
-            del options["DriverConfig"]
-            differences.append(f"{mount.get('Source')} is a local volume instead of {replaced}")
+    differences += without_devices(container, settings)
     placement = task.get("Placement") or {}
     if 0 < placement.get("MaxReplicas", 0) < replicas:
         differences.append(f"more than {placement.pop('MaxReplicas')} of its tasks may run on one node")

@@ -5,6 +5,7 @@ import { managerWith } from '../../../lab/image/recipes.ts';
 import { TOOL_LABEL } from '../../../lab/labels.ts';
 import { createTool, removeTool, uploadFiles } from '../../../lab/tool-container.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
+import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED, NOT_PRIVILEGED } from '../../deploy/devices.ts';
 import type { Reach } from '../../deploy/reach.ts';
 import type { Session } from '../../deploy/session.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
@@ -35,7 +36,7 @@ const readOwn = (name: string): string => readFileSync(join(import.meta.dirname,
 
 /** Creates the container, and removes it afterwards. @param use starts it */
 export async function withManagerContainer<T>(
-  { swarm, leftOut }: Session,
+  { swarm, leftOut, allowed = [] }: Session,
   { program, settings: ofScript, packages, paths, reach, directory, env }: ManagerContainer,
   use: (node: Node, id: string) => Promise<T>,
 ): Promise<T> {
@@ -46,6 +47,12 @@ export async function withManagerContainer<T>(
     ...swarm.kernel,
     nodes: swarm.nodes.map(({ name }) => name),
     leftOut: [...leftOut],
+    devices: {
+      allowed,
+      harmless: HARMLESS_DEVICE.source,
+      instead: INSTEAD_OF_PRIVILEGED,
+      says: NOT_PRIVILEGED,
+    },
     tool: TOOL_LABEL,
     reach,
     socket: `${OWN}/engine.sock`,

@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AsyncDisposableStack } from '../../../../../src/support/backports/backports.ts';
 import { TOOL_LABEL } from '../../../../../src/lab/labels.ts';
+import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED } from '../../../../../src/pipeline/deploy/devices.ts';
 import { ROOT } from '../../../../support/program.ts';
 
 const SETTINGS = {
@@ -16,6 +17,12 @@ const SETTINGS = {
   hasEsp: false,
   nodes: ['manager-1'],
   leftOut: ['shop_backup', 'mailer'],
+  devices: {
+    allowed: ['radio'],
+    harmless: HARMLESS_DEVICE.source,
+    instead: INSTEAD_OF_PRIVILEGED,
+    says: 'not privileged',
+  },
   tool: TOOL_LABEL,
   reach: { hosts: {}, files: {}, env: {} },
 };
@@ -164,6 +171,28 @@ test('what only production has is replaced: shares, drivers, encryption, and fur
   expect(JSON.parse(bodies.at(-1) ?? '')).toEqual(directory);
   await send('/networks/create', { Name: 'back', Options: { encrypted: '', mtu: '1400' } });
   expect(JSON.parse(bodies.at(-1) ?? '')).toEqual({ Name: 'back', Options: { mtu: '1400' } });
+});
+
+test('a container gets no device of the machine, and stays privileged only with `allow`', async () => {
+  const disk = { DriverConfig: { Name: 'local', Options: { type: 'ext4', device: '/dev/sda1' } } };
+  const HostConfig = {
+    Privileged: true,
+    Devices: [{ PathOnHost: '/dev/sda' }, { PathOnHost: '/run/../dev/sda' }, { PathOnHost: '/dev/fuse' }],
+    DeviceCgroupRules: ['b 8:* rwm'],
+    Binds: ['//dev/sda:/disk', '/dev/null:/empty', '/srv:/srv'],
+    Mounts: [
+      { Type: 'bind', Source: '/dev/shm/../sda' },
+      { Type: 'volume', Source: 'data', VolumeOptions: disk },
+    ],
+  };
+  await send('/containers/create?name=tool', { HostConfig });
+  expect(bodies.at(-1)).not.toMatch(/sda|b 8/);
+  expect(bodies.at(-1)).toMatch(/"Privileged": false.*fuse.*null.*srv/);
+  await expect.poll(() => printed).toContain('tool: not privileged');
+  await send('/containers/create?name=radio', { HostConfig });
+  expect(bodies.at(-1)).toContain('"Privileged": true');
+  await send('/volumes/create', { Name: 'all', DriverOpts: { type: 'none', o: 'bind', device: '/dev' } });
+  expect(JSON.parse(bodies.at(-1) ?? '')).toMatchObject({ DriverOpts: {} });
 });
 
 test('a container that the drill leaves out is created, and never started', async () => {
