@@ -13,6 +13,7 @@ import { questionsOf } from '../pipeline/verify/expect/questions-of-drill.ts';
 import { findBackup, findOptionsOf, listBackups, readExternals } from './stored-backup/find-backup.ts';
 import { findMachineNeeds } from './stored-backup/machine-needs.ts';
 import { checkNeeds } from './stored-backup/needs.ts';
+import { leastSpace } from './stored-backup/room.ts';
 import { readDrill, type ReadDrill } from './stored-backup/read-drill.ts';
 import { prepareSwarm, restoreBackup } from './stored-backup/restore-backup.ts';
 import { type FoundBackup, restorerOf } from './stored-backup/restorer.ts';
@@ -163,6 +164,8 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
         manifestSearch: findManifests(found.stored, { setting: drill.manifest, at: found.at, history }),
       };
     },
+
+    leastSpace: ({ found }) => leastSpace(found.stored, read),
 
     // On an empty swarm.
     prepare: (empty) => prepareSwarm(read, restorer, empty),

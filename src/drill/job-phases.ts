@@ -36,7 +36,7 @@ export async function runJobPhases(run: RunContext<JobPlan>, parts: Parts): Prom
 async function runUntilDisaster(run: RunContext<JobPlan>) {
   const { plan } = run.drill;
   const writer = writerTo(run.journal);
-  const { swarm } = await provision(run);
+  const { swarm } = await provision(run, {});
 
   enterPhase(run, 'seed');
   const seeded = await plan.deploy(swarm, run.scope);

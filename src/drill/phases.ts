@@ -324,7 +324,7 @@ export async function verifyRestore(
  * @param areLast whether nothing comes after them that needs the swarm
  */
 export async function runChecks(
-  { journal }: RunContext,
+  { journal, guard }: RunContext,
   checks: readonly Check[],
   { areLast = false }: { readonly areLast?: boolean } = {},
 ): Promise<CheckResult[]> {
@@ -335,6 +335,9 @@ export async function runChecks(
       areLast && check === checks.at(-1),
       check.kind !== undefined && check.ruleFiles ? observeOwn : undefined,
     );
+    // A lab that breaks makes checks fail, or pass if they have to find differences.
+    if (result.result === 'fail' || check.mustDiffer) await guard.look();
+    guard.signal.throwIfAborted();
     journal.write({ event: 'check', check: result });
     results.push(result);
   }

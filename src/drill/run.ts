@@ -45,13 +45,13 @@ import { scaled, withScaleHint } from '../support/timeout-scale.ts';
 export async function runDrill(drill: Drill, runtime: Runtime, options: RunOptions): Promise<void> {
   using journal = new Journal(options.dir);
   const utilization = performance.eventLoopUtilization();
-  const begun = beginRun(drill, runtime, options, journal);
+  const begun = await beginRun(drill, runtime, options, journal);
   // What is kept has to keep its data.
   const ofSpare = new Scope();
   const run = options.keep ? { ...begun, spare: openSpare(begun, ofSpare) } : begun;
   using _watching = options.others?.subscribe((names) => journal.write({ event: 'others', names }));
-  await withTrace(journal, options.signal, async () => {
-    await runToEnd(run, new Parts(), () => recordPlan(run));
+  await withTrace(journal, run.options.signal, async () => {
+    await runToEnd(run, new Parts(), () => recordPlan(run)).finally(() => run.guard[Symbol.dispose]());
     // A drill that was stopped is cleaned up too.
     await withSignal(new AbortController().signal, () => tearDown(run, ofSpare));
   });
@@ -62,22 +62,27 @@ export async function runDrill(drill: Drill, runtime: Runtime, options: RunOptio
   journal.write({ event: 'end', at: utcNow() });
 }
 
-export const beginRun = (
+/** The caller disposes of the run's guard. */
+export async function beginRun(
   drill: Drill,
   runtime: Runtime,
   options: RunOptions,
   journal: Journal,
-): RunContext => ({
-  drill,
-  runtime,
-  options,
-  journal,
-  scope: new Scope(),
-  phase: 'plan',
-  site: undefined,
-  logged: new Set(),
-  named: new Set(),
-});
+): Promise<RunContext> {
+  const guard = await runtime.openGuard(options.dir);
+  return {
+    drill,
+    runtime,
+    options: { ...options, signal: AbortSignal.any([options.signal, guard.signal]) },
+    journal,
+    scope: new Scope(),
+    guard,
+    phase: 'plan',
+    site: undefined,
+    logged: new Set(),
+    named: new Set(),
+  };
+}
 
 /**
  * Runs what is left of the drill. Never rejects: a failure is recorded.
@@ -113,6 +118,7 @@ async function runParts(run: RunContext, parts: Parts): Promise<void> {
   // Node.js tells of a rejection that nobody handled when everything else has been done.
   await setImmediate();
   requireHandled(run);
+  run.guard.signal.throwIfAborted();
 }
 
 /** The phases in their order. Each sees what it is handed here, and nothing else: `restore` gets neither the old swarm nor the baseline. */
@@ -136,10 +142,9 @@ async function runPhases(run: RunContext<Plan>, parts: Parts): Promise<void> {
 
 async function runUntilDisaster(run: RunContext<Plan>) {
   const writer = writerTo(run.journal);
-  const { swarm, opened } = await provision(run, async (site) => ({
-    site,
-    vault: await openVault(run, site),
-  }));
+  const { swarm, opened } = await provision(run, {
+    beside: async (site) => ({ site, vault: await openVault(run, site) }),
+  });
   const { site, vault } = opened;
   const { seeded, sentinel, baseline } = await seedAndRecordBaseline(run, swarm, writer);
   const { kept, recorded, vaultChecks } = await runBackup(run, { swarm, vault, seeded, sentinel });
@@ -167,6 +172,7 @@ async function runUntilDisaster(run: RunContext<Plan>) {
 
 async function recordFailures(run: RunContext, thrown: unknown): Promise<void> {
   const { signal, unhandled } = run.options;
+  if (!signal.aborted) await run.guard.look();
   // A program that was stopped with the drill may have failed first, with an exit code that explains nothing.
   if (signal.aborted) return recordFailure(run, signal.reason);
   // What nobody waited for may be why the rest failed.
@@ -176,10 +182,12 @@ async function recordFailures(run: RunContext, thrown: unknown): Promise<void> {
 }
 
 async function recordFailure(run: RunContext, error: unknown): Promise<void> {
-  const { drill, phase, runtime, options } = run;
+  const { drill, phase, runtime, options, guard } = run;
   const judged = explainFailure(error, phase, drill.file);
-  // An engine that went away proves nothing, and neither does a person who stopped the drill.
-  const isGone = !options.signal.aborted && (await runtime.engineUnreachable()) !== undefined;
+  // An engine that shuts down first stops its containers, which the guard sees.
+  const mayBeGone = !options.signal.aborted || (error === guard.signal.reason && !guard.isOutOfSpace);
+  const isGone = mayBeGone && (await runtime.engineUnreachable()) !== undefined;
+  // An engine that went away proves nothing, and neither does a drill that was stopped.
   const isStopped = options.signal.aborted || isGone;
   const told = isGone ? engineStopped() : judged.blame === 'harness' ? explainBreakdown(error) : error;
   const failure = told === error ? judged : { ...judged, reason: reasonOf(told) };

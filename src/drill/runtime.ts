@@ -1,5 +1,6 @@
 // What a run needs from the other folders, handed in by the command line: the drill itself starts no engine and writes no report.
 import type { ArtifactFact } from '../model/artifact.ts';
+import type { Guard } from '../lab/guard/lab-guard.ts';
 import type { EngineVersion } from '../lab/lab.ts';
 import type { Check } from '../model/check.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
@@ -18,6 +19,8 @@ import type { StoredChecks } from './stored-checks.ts';
 
 export interface Runtime {
   environment(): Promise<Environment>;
+  /** Starts to watch the disks that a drill writes to. @param reports its report directory */
+  openGuard(reports: string): Promise<Guard>;
   /** Opens an empty site of the drill's own; its undo is registered in `scope` first. @param options.isSpare `--keep` does not keep it */
   openSite(
     drill: string,
@@ -109,6 +112,8 @@ export interface RunContext<P extends AnyPlan = AnyPlan> {
   readonly options: RunOptions;
   readonly journal: Journal;
   readonly scope: Scope;
+  /** Its signal is part of `options.signal`. */
+  readonly guard: Guard;
   /** The phase that runs now. */
   phase: Phase;
   site: Site | undefined;

@@ -11,7 +11,7 @@ export const spareOf = (drill: string): string => `${drill}--spare`;
 
 /** Returns a function that restores the same on a second swarm, once. @param scope removes that swarm */
 export function openSpare(
-  { runtime, options, drill }: RunContext,
+  { runtime, options, drill, guard }: RunContext,
   scope: Scope,
 ): (found: unknown) => Promise<unknown> {
   const { plan } = drill;
@@ -22,7 +22,10 @@ export function openSpare(
       throw new Error(`drill ${drill.name} has no stored backup for a spare swarm`);
     // An attempt that failed has left its nodes.
     await site?.clear();
-    site ??= await runtime.openSite(spareOf(drill.name), scope, engineVersion, { isSpare: true });
+    if (!site) {
+      site = await runtime.openSite(spareOf(drill.name), scope, engineVersion, { isSpare: true });
+      await guard.watch(site);
+    }
     const swarm = await startNodes(runtime, site, plan);
     await plan.prepare({ swarm, found });
     return plan.restore({ swarm, found, onArtifact: () => {} });

@@ -1,5 +1,6 @@
 // Starts the empty nodes of a drill.
 import { step } from '../support/trace.ts';
+import type { LeastSpace } from '../lab/guard/space-guard.ts';
 import type { Site } from '../lab/swarm/site.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import { enterPhase } from './phases.ts';
@@ -15,22 +16,32 @@ export const startNodes = (runtime: Runtime, site: Site, plan: Conditions): Prom
 
 /**
  * The provision phase. The site stays open when a watched drill starts its nodes again.
- * @param beside opens what else the drill needs, while the nodes start
+ * @param options.beside opens what else the drill needs, while the nodes start
+ * @param options.data what the nodes will get. Default: not known
+ * @throws DrillError `disk-full` before any node starts
  */
 export async function provision<T>(
   run: RunContext,
-  beside?: (site: Site) => Promise<T>,
+  { beside, data }: { readonly beside?: (site: Site) => Promise<T>; readonly data?: LeastSpace | undefined },
 ): Promise<{ swarm: Swarm; opened: T }> {
-  const { journal, runtime } = run;
-  const { name, plan } = run.drill;
+  const { journal, runtime, guard } = run;
+  const { plan } = run.drill;
   enterPhase(run, 'provision');
-  const site = (run.site ??= await step('create the network of the nodes', () =>
-    runtime.openSite(name, run.scope, plan.engineVersion ?? run.options.engineVersion),
-  ));
+  const site = run.site ?? (await step('create the network of the nodes', () => openSite(run)));
+  // The kernel caches what is written to a limited disk, and writes it out even after the node is killed.
+  const limited = Object.values(plan.topology.limitedDisks ?? {}).reduce((sum, { bytes }) => sum + bytes, 0);
+  await guard.require({ ...data, bytes: Math.max(data?.bytes ?? 0, limited) });
   const [swarm, opened] = await Promise.all([startNodes(runtime, site, plan), beside?.(site)]);
   const environment = await step('record the environment', () => runtime.environment(), { harness: true });
   journal.write({ event: 'environment', environment });
   return { swarm, opened: opened as T };
+}
+
+async function openSite(run: RunContext): Promise<Site> {
+  const { name, plan } = run.drill;
+  run.site = await run.runtime.openSite(name, run.scope, plan.engineVersion ?? run.options.engineVersion);
+  await run.guard.watch(run.site);
+  return run.site;
 }
 
 export async function recordTopology(run: RunContext, swarm: Swarm, when: 'before' | 'after'): Promise<void> {

@@ -43,7 +43,7 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   const found = await step('find the backup', () => plan.find({ at, reports, ordinaryRuns }));
   await recordForecast(run, found);
 
-  const { swarm } = await provision(run);
+  const { swarm } = await provision(run, { data: plan.leastSpace?.({ found }) });
 
   enterPhase(run, 'disaster');
   journal.write({ event: 'proof', rows: await plan.prepare({ swarm, found }) });

@@ -3,6 +3,7 @@ import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
 import type { ProofRow } from '../model/disaster.ts';
 import type { CoverageRow } from './coverage.ts';
+import type { LeastSpace } from '../lab/guard/space-guard.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { Conditions } from './conditions.ts';
 
@@ -32,6 +33,8 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
   }): Promise<F>;
   /** Lists what `find` would return: when and where each part was backed up. */
   listBackups(context: { readonly at: string | undefined }): Promise<readonly StoredBackup[]>;
+  /** Returns the disk space that the restore needs at least. No node starts without it. */
+  leastSpace?(context: { readonly found: F }): LeastSpace;
   /** Prepares the empty swarm, and returns proof that it has nothing of what will be restored. The recovery clock starts after it. */
   prepare(context: { readonly swarm: Swarm; readonly found: F }): Promise<readonly ProofRow[]>;
   /** Restores from the store. Each thing that was read is recorded with `onArtifact`. */

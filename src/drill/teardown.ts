@@ -28,7 +28,7 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
   await tolerate(step('collect logs', () => collectLogs(run), { harness: true }));
   errors.push(...(await ofSpare.close(BUDGET)).map(reasonOf));
   const before = await countLeftovers('count the Docker objects before the cleanup');
-  if (options.keep) {
+  if (options.keep && !run.guard.isOutOfSpace) {
     const shellCommand = (await tolerate(runtime.shellCommand(drill.name))) ?? 'see swarm-drill doctor';
     const counts = countEach(before);
     journal.write({

@@ -16,6 +16,8 @@ interface WatchedOptions {
   readonly run: RunOptions;
   /** Gets what is recorded, as it happens. */
   readonly listen: (event: JournalEvent) => void;
+  /** Gets the reason if the guard ends the lab between two attempts. */
+  readonly onLabLost?: (reason: unknown) => void;
 }
 
 export class WatchedDrill implements AsyncDisposable {
@@ -24,15 +26,19 @@ export class WatchedDrill implements AsyncDisposable {
   #parts = new Parts({ outlive: true });
   /** Steps are numbered through: the journal keeps those of earlier attempts. */
   readonly #stepIds = { next: 1 };
+  #isIdle = true;
+  #removed: Promise<void> | undefined;
 
   constructor(options: WatchedOptions) {
     this.#options = options;
   }
 
   /** Runs the drill from this part on, or from an earlier one that has to come first. Its journal is then like that of a single run. */
-  async attempt(drill: Drill, from: Part, signal: AbortSignal): Promise<void> {
+  async attempt(drill: Drill, from: Part, stop: AbortSignal): Promise<void> {
+    this.#isIdle = false;
     const back = this.#goBackTo(from);
     const opened = back && this.#run ? this.#run : await this.#beginAnew(drill);
+    const signal = AbortSignal.any([stop, opened.guard.signal]);
     const run = { ...opened, drill, options: { ...opened.options, signal } };
     this.#run = run;
     const { journal } = run;
@@ -44,6 +50,8 @@ export class WatchedDrill implements AsyncDisposable {
     };
     await withTrace(journal, signal, () => runToEnd(run, this.#parts, begin), this.#stepIds);
     journal.write({ event: 'end', at: utcNow() });
+    this.#isIdle = true;
+    if (run.guard.signal.aborted) await this[Symbol.asyncDispose]();
   }
 
   /** Removes everything from the lab. */
@@ -51,9 +59,11 @@ export class WatchedDrill implements AsyncDisposable {
     const run = this.#run;
     this.#run = undefined;
     this.#parts = new Parts({ outlive: true });
-    if (!run) return;
-    await run.scope.close();
-    run.journal[Symbol.dispose]();
+    if (run) {
+      run.guard[Symbol.dispose]();
+      this.#removed = run.scope.close().then(() => run.journal[Symbol.dispose]());
+    }
+    await this.#removed;
   }
 
   /** Returns the last part, up to this one, from which the drill can go on, and where the journal was then; undefined if it has to start anew. */
@@ -77,9 +87,16 @@ export class WatchedDrill implements AsyncDisposable {
     await this[Symbol.asyncDispose]();
     const { openRuntime, run: options, listen } = this.#options;
     await rm(options.dir, { recursive: true, force: true });
-    const run = beginRun(drill, openRuntime(), options, new Journal(options.dir, listen));
+    const run = await beginRun(drill, openRuntime(), options, new Journal(options.dir, listen));
+    const { signal } = run.guard;
+    // The services go on writing while the drill waits for the next save.
+    signal.addEventListener('abort', () => {
+      if (!this.#isIdle) return;
+      this.#options.onLabLost?.(signal.reason);
+      void this[Symbol.asyncDispose]();
+    });
     const restoreAgain = openSpare(run, run.scope);
     // It outlives the attempt that needed it first.
-    return { ...run, spare: (found) => withSignal(new AbortController().signal, () => restoreAgain(found)) };
+    return { ...run, spare: (found) => withSignal(signal, () => restoreAgain(found)) };
   }
 }

@@ -6,6 +6,8 @@ import { openEmbedded } from './embedded.ts';
 import type { EngineInfo } from './engine/api.ts';
 import { connect } from './engine/connect.ts';
 import { openEndpoint, requireAnswer } from './engine/endpoint.ts';
+import { dataRootHere, placesHere } from './guard/places.ts';
+import { SpaceGuard } from './guard/space-guard.ts';
 import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
 import { nodeRecipe } from './image/engine-versions.ts';
@@ -29,7 +31,7 @@ export const openLab = async ({
 }: LabOptions & { readonly engine?: string | undefined }): Promise<Lab> =>
   openChosen(await chooseEngine(engine), options);
 
-/** Opens a lab on each engine. Closes all if one fails. @throws DrillError `no-engine`, `no-image`; the reason of `signal` */
+/** Opens a lab on each engine. Closes all if one fails. @throws DrillError `no-engine`, `no-image`, `disk-full`; the reason of `signal` */
 export async function openLabs(
   engines: readonly ChosenEngine[],
   { progress = () => {}, ...options }: LabOptions,
@@ -53,23 +55,27 @@ function openChosen(
   chosen: ChosenEngine,
   { progress = () => {}, signal = new AbortController().signal, ...rest }: LabOptions,
 ): Promise<Lab> {
-  const options = { ...rest, signal };
+  const full = new AbortController();
+  const options = { ...rest, signal: AbortSignal.any([signal, full.signal]) };
   return withProgress(progress, async () => {
     await sweepPrivateFolders();
+    // Images take gigabytes.
+    using space = new SpaceGuard((error) => full.abort(error));
+    await space.watch(await placesHere(chosen.kind));
     await using opened = new AsyncDisposableStack();
     const lab = opened.use(
       chosen.kind === 'embedded'
         ? await openEmbedded(options, chosen.insteadOf)
-        : await openEngine(chosen.address, options),
+        : await openEngine(chosen.address, options, space),
     );
     const kernel = await probeKernel(connect(lab.host), imageReference(lab, toolsRecipe.role));
-    signal.throwIfAborted();
+    options.signal.throwIfAborted();
     opened.move();
     return { ...lab, kernel };
   });
 }
 
-async function openEngine(address: string, options: StoppableOptions): Promise<Lab> {
+async function openEngine(address: string, options: StoppableOptions, space: SpaceGuard): Promise<Lab> {
   await using opened = new AsyncDisposableStack();
   const { host } = opened.use(await openEndpoint(address));
   await requireAnswer(address, host);
@@ -77,6 +83,7 @@ async function openEngine(address: string, options: StoppableOptions): Promise<L
   const info = await engine.info();
   requireFit(address, info);
   await sweep(engine, { all: false });
+  await space.watch(dataRootHere(info));
   const prepared = await untilStopped(options.signal, () => provideImages(engine, info, options));
   const held = opened.move();
   return {

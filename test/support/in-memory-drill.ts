@@ -9,6 +9,7 @@ import type { Runtime, UnhandledErrors } from '../../src/drill/runtime.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { writeDrillReport } from '../../src/pipeline/report/write.ts';
 import { seconds } from '../../src/support/clock.ts';
+import type { Guard } from '../../src/lab/guard/lab-guard.ts';
 import type { Site } from '../../src/lab/swarm/site.ts';
 import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 import type { Vault } from '../../src/lab/vault/vault.ts';
@@ -16,6 +17,15 @@ import type { Vault } from '../../src/lab/vault/vault.ts';
 const nothing = async () => ({ topology: [], objects: {} });
 export const swarm = { inventory: nothing } as unknown as Swarm;
 const site = { logs: async () => [] } as unknown as Site;
+
+export const guard: Guard = {
+  signal: new AbortController().signal,
+  isOutOfSpace: false,
+  look: async () => {},
+  watch: async () => {},
+  require: async () => {},
+  [Symbol.dispose]() {},
+};
 
 export const runtime: Runtime = {
   environment: async () => ({
@@ -27,6 +37,7 @@ export const runtime: Runtime = {
     commit: 'unknown',
     lab: 'none',
   }),
+  openGuard: async () => guard,
   openSite: async () => site,
   startSwarm: async () => swarm,
   startMachine: async () => swarm,

@@ -20,9 +20,9 @@ export interface Watched extends AsyncDisposable {
 
 export const VERDICT = /(?:after you saved|; this took [\d.]+ s)\n/;
 
-export async function watchDrill(drill: string): Promise<Watched> {
+export async function watchDrill(drill: string, cwd = ROOT): Promise<Watched> {
   const reports = await mkdtemp(join(tmpdir(), 'swarm-drill-watched-'));
-  const program = spawn(process.execPath, [MAIN, 'watch', drill, '--reports', reports], { cwd: ROOT });
+  const program = spawn(process.execPath, [MAIN, 'watch', drill, '--reports', reports], { cwd });
   let output = '';
   let read = 0;
   for (const stream of [program.stdout, program.stderr])

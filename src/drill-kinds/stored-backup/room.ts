@@ -4,6 +4,7 @@ import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { CheckedNeed } from '../../drill/conditions.ts';
 import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
+import type { LeastSpace } from '../../lab/guard/space-guard.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { formatAge } from '../../support/clock.ts';
@@ -39,28 +40,30 @@ export async function findRoom(): Promise<Room> {
 
 type Sized = Pick<StoredTarget, 'target' | 'item' | 'part'>;
 
-export function checkRoom(
-  found: readonly Sized[],
-  {
-    drill,
-    stacks,
-    images = [],
-  }: {
-    readonly drill: Pick<BackupDrill, 'runbook'>;
-    readonly stacks: readonly StackFacts[];
-    readonly images?: readonly NamedImage[];
-  },
-  { free, isStaged }: Room,
-): CheckedNeed[] {
-  // Data is unpacked once; a database needs about twice the size of its dump.
-  const diskOf = ({ target, item, part }: Sized): number =>
-    part ? part.item.bytes * (isStaged ? 2 : 1) : item.bytes * (target.kind === 'dump' ? 3 : 1);
-  const timeOf = ({ target, item, part }: Sized): number =>
-    (part && !item.isSlow ? part.item : item).bytes / SPEED[target.kind];
-  const sum = (of: (one: Sized) => number, all = found): number =>
-    all.reduce((total, one) => total + of(one), 0);
-  const [needed, seconds] = [sum(diskOf), BESIDES + sum(timeOf)];
+interface Restore {
+  readonly drill: Pick<BackupDrill, 'runbook'>;
+  readonly stacks: readonly StackFacts[];
+  readonly images?: readonly NamedImage[];
+}
 
+const sum = (all: readonly Sized[], of: (one: Sized) => number): number =>
+  all.reduce((total, one) => total + of(one), 0);
+
+/** Data is unpacked once; a database needs about twice the size of its dump. */
+const diskOf = ({ target, item, part }: Sized, isStaged = false): number =>
+  part ? part.item.bytes * (isStaged ? 2 : 1) : item.bytes * (target.kind === 'dump' ? 3 : 1);
+
+const timeOf = ({ target, item, part }: Sized): number =>
+  (part && !item.isSlow ? part.item : item).bytes / SPEED[target.kind];
+
+/** The size of the data as it is stored: what is compressed, or loaded into a server, takes more. */
+export const leastSpace = (found: readonly Sized[], restore: Restore): LeastSpace => ({
+  bytes: sum(found, ({ item, part }) => (part?.item ?? item).bytes),
+  reduce: (free) => proposePart(found, restore, free)?.advice,
+});
+
+/** Returns the `part` of the largest directory with which the drill fits on the disk and into a night, if there is one. */
+function proposePart(found: readonly Sized[], { drill, stacks }: Restore, free: number) {
   const largest = found
     .filter(({ target, item }) => target.kind === 'files' && item.inParts && !drill.runbook)
     .sort((a, b) => diskOf(b) - diskOf(a))
@@ -68,14 +71,24 @@ export function checkRoom(
   const others = found.filter((one) => one !== largest);
   // The rest is for images, growth and a second copy.
   const fitting = Math.min(
-    (free - sum(diskOf, others)) / 3,
-    ((NIGHT - sum(timeOf, others)) / 2) * SPEED.files,
+    (free - sum(others, diskOf)) / 3,
+    ((NIGHT - sum(others, timeOf)) / 2) * SPEED.files,
   );
-  const proposal =
-    largest &&
-    fitting >= 1e6 &&
-    `Let each run restore only some of the files, in rotation: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`;
+  if (!largest || fitting < 1e6) return undefined;
+  return {
+    savesTime: !largest.item.isSlow,
+    advice: `Let each run restore only some of the files, in rotation: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`,
+  };
+}
 
+export function checkRoom(
+  found: readonly Sized[],
+  restore: Restore,
+  { free, isStaged }: Room,
+): CheckedNeed[] {
+  const { images = [] } = restore;
+  const [needed, seconds] = [sum(found, (one) => diskOf(one, isStaged)), BESIDES + sum(found, timeOf)];
+  const proposal = proposePart(found, restore, free);
   const ofImages = IMAGES.lab + IMAGES.each * new Set(images.map(({ name }) => name)).size;
   const disk = {
     subject: 'disk',
@@ -96,16 +109,20 @@ export function checkRoom(
             state: 'unproven',
             fix: `Unless an earlier run has already stored the images, make ${makeRoom}`,
           }
-      : { ...disk, state: 'missing', fix: proposal ? `${proposal} Or make ${makeRoom}` : `Make ${makeRoom}` },
+      : {
+          ...disk,
+          state: 'missing',
+          fix: proposal ? `${proposal.advice} Or make ${makeRoom}` : `Make ${makeRoom}`,
+        },
     seconds <= NIGHT
       ? { ...time, state: 'ok' }
       : {
           ...time,
           state: 'unproven',
           detail: `${time.detail}: this is too long for a nightly run (limit: ${NIGHT / 3600} h)`,
-          fix:
-            (!largest?.item.isSlow && proposal) ||
-            'Run this drill weekly, with a longer timeout (--drill-limit).',
+          fix: proposal?.savesTime
+            ? proposal.advice
+            : 'Run this drill weekly, with a longer timeout (--drill-limit).',
         },
   ];
 }

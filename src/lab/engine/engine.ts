@@ -6,6 +6,7 @@ import { knowNames } from '../../support/redaction/names.ts';
 import type * as api from './api.ts';
 import { credentialsFor } from './credentials.ts';
 import { EngineError } from './errors.ts';
+import { endedHere } from './foreign-stops.ts';
 import { demultiplex } from './frames.ts';
 import { proxyArguments } from './proxies.ts';
 import { refusalOf, sendRequest, type EngineRequest } from './request.ts';
@@ -72,6 +73,11 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
   };
   const remove = async (path: string, query?: object): Promise<void> => {
     await send({ method: 'DELETE', path, query });
+  };
+  /** Returns the path of a container that this process is about to end. */
+  const ending = (container: string): string => {
+    endedHere.add(container);
+    return `/containers/${container}`;
   };
   /** Builds, pulls and imports report failures in the stream, after status 200. */
   const completed = (
@@ -170,7 +176,10 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
       inspect: (container: string) => get<api.ContainerInspection>(`/containers/${container}/json`),
       create: ({ name, ...spec }: api.ContainerSpec) =>
         create('/containers/create', spec, name === undefined ? {} : { query: { name } }),
-      start: (container: string) => post(`/containers/${container}/start`),
+      async start(container: string) {
+        await post(`/containers/${container}/start`);
+        endedHere.delete(container);
+      },
       /** Starts it with its streams attached, and sends `input`. */
       startAttached: (container: string, input?: ExecOptions['input']) =>
         startAttached(docker, container, input).catch(refused),
@@ -179,16 +188,16 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
         container: string,
         { grace, signal }: { readonly grace?: Seconds; readonly signal?: string } = {},
       ) =>
-        post(`/containers/${container}/stop`, undefined, {
+        post(`${ending(container)}/stop`, undefined, {
           ...(grace !== undefined && { t: grace }),
           ...(signal !== undefined && { signal }),
         }),
-      kill: (container: string) => post(`/containers/${container}/kill`),
+      kill: (container: string) => post(`${ending(container)}/kill`),
       pause: (container: string) => post(`/containers/${container}/pause`),
       unpause: (container: string) => post(`/containers/${container}/unpause`),
       /** Kills it if it runs. @param options.keepVolumes keeps its anonymous volumes */
       remove: (container: string, { keepVolumes = false }: { readonly keepVolumes?: boolean } = {}) =>
-        remove(`/containers/${container}`, { force: true, ...(!keepVolumes && { v: true }) }),
+        remove(ending(container), { force: true, ...(!keepVolumes && { v: true }) }),
       /** Files that it changed outside of mounts. */
       changes: (container: string) => list<api.LayerChange>(`/containers/${container}/changes`),
       /** Saves its file system, without mounts, as an image. @param repo the name, with its tag */

@@ -184,6 +184,11 @@ export class Site {
     });
   }
 
+  /** The container that has all volumes of the lab's engine at `/volumes`. */
+  get helper(): string {
+    return this.#parts.disks.helper;
+  }
+
   /** Returns the helper container, which mounts the disks of all nodes, and the path of this disk in it. */
   volumeHelper(volume: string): { readonly container: string; readonly path: string } {
     return this.#parts.disks.helperFor(volume);

@@ -9,6 +9,7 @@ import type { Runtime } from '../../drill/runtime.ts';
 import { nameOfLab } from '../../lab/embedded-homes.ts';
 import { connect, reasonGone } from '../../lab/engine/connect.ts';
 import { execInContainer } from '../../lab/engine/process.ts';
+import { LabGuard } from '../../lab/guard/lab-guard.ts';
 import { DRILL_LABEL, KEPT_MS, ROLE_LABEL, RUN_LABEL } from '../../lab/labels.ts';
 import type { LabFacts } from '../../lab/lab.ts';
 import { requireImages } from '../../lab/named/missing.ts';
@@ -55,6 +56,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
         lab: lab.description,
       };
     },
+    openGuard: (reports) => LabGuard.open(lab, reports),
     async openSite(drill, scope, engineVersion, { isSpare } = { isSpare: false }) {
       requireImages(lab, images);
       const opened = await Site.open({ lab, run: id, drill, scope, keep: keep && !isSpare, engineVersion });

@@ -67,6 +67,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
     run: { ...drillOptions(settings, name), reports: settings.directory, unhandled, forecastRestore },
     // Of checks alone, the verdict says enough.
     listen: (event) => (from === 'checks' ? undefined : view.onEvent(tracker, event)),
+    onLabLost: (reason) => console.log(asReachedHere(`${name}: ${describeError(reason)}`)),
   });
 
   let savedAt = Date.now();

@@ -10,6 +10,7 @@ import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
+import { currentSignal } from '../../support/trace.ts';
 import { partsOf } from '../find.ts';
 import { list7z, readZip, testZip, UNPACK_WITH_FETCH, type Zip, type ZipEntry } from './seven-zip.ts';
 import { listZipDirectory } from './zip-directory.ts';
@@ -32,7 +33,7 @@ export async function tarOfZip(
   const copy = async (): Promise<string> => {
     await mkdir(cacheDirectory(), { recursive: true });
     const file = join(unused.use(await createPrivateFolder({ at: cacheDirectory() })).path, 'archive');
-    await pipeline(bytes, createWriteStream(file));
+    await pipeline(bytes, createWriteStream(file), { signal: currentSignal() });
     return file;
   };
   const zip = { file: stored instanceof ReadStream ? String(stored.path) : await copy(), password };
