@@ -3,7 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHECK_RULES } from '../model/check-kinds.ts';
 import type { Check } from '../model/check.ts';
+import { keyedDigest } from '../support/keyed-digest.ts';
 import { sha256 } from '../support/sha256.ts';
+import { hasStoredData } from './current-run.ts';
 
 /**
  * Returns the SHA-256 of a check's observing function, of its kind or else its name, and of its rule. A drill's own check has no rule,
@@ -17,7 +19,9 @@ export function hashDefinition(check: Check): string {
   const turned = mustDiffer ? ['must differ'] : [];
   if (Array.isArray(check.ruleFiles))
     return sha256(JSON.stringify([name, required, codeOf(text), hashRule(check.ruleFiles), ...turned]));
-  return sha256(JSON.stringify([name, required, doesNotProve, covers, aspect ?? null, text, ...turned]));
+  // The report of a drill with production's data withholds its source, which may have a password.
+  const digest = hasStoredData() ? keyedDigest : sha256;
+  return digest(JSON.stringify([name, required, doesNotProve, covers, aspect ?? null, text, ...turned]));
 }
 
 const RULES = new Map<unknown, readonly string[]>(Object.entries(CHECK_RULES));

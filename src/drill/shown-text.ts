@@ -2,6 +2,8 @@
 // a drill file its fields.
 import { readFile } from 'node:fs/promises';
 import { DrillError, reworded } from '../support/errors.ts';
+import { escapeRegExp } from '../support/escape-reg-exp.ts';
+import { digestKeyId, KEY_ID_DIGITS, keyedDigest } from '../support/keyed-digest.ts';
 import { sha256 } from '../support/sha256.ts';
 import { salvageYaml, yamlLine } from '../support/yaml.ts';
 import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
@@ -33,17 +35,44 @@ const SHOWN = {
 /** With four, as earlier versions had them, a weaker question with the same digits is found in a second. */
 const DIGITS = 16;
 
-/** Matches what `shown` puts in place of a value. */
-export const HASHED_VALUE = new RegExp(String.raw`…[\da-f]{${DIGITS}}`, 'g');
+/** Matches what `shown` puts in place of a value: a digest, then the id of its key. Stored names may have a plain digest. */
+export const HASHED_VALUE = new RegExp(String.raw`…[\da-f]{${DIGITS}}(?:~[\da-f]{${KEY_ID_DIGITS}})?`, 'g');
+const KEY_ID = new RegExp(String.raw`(?<=…[\da-f]{${DIGITS}}~)[\da-f]{${KEY_ID_DIGITS}}`);
+const ANY_DIGEST = new RegExp(String.raw`${HASHED_VALUE.source}|…[\da-f]{4}`, 'g');
+/** A value as the first release repeated it. No name of today has one that starts like this. */
+const SPELLED_OUT = String.raw`(?:['?]|(?<=with )"|(?<=equal to )[^\d-])[^]*`;
 
-/** Returns the text. Digits of its digest stand for what is left out: a change of it shows, and two expectations differ. */
+const plainDigests = new Map<string, string>();
+
+/** Returns the text. Digits of its keyed digest stand for what is left out: a change of it shows, and two expectations differ. */
 export function shown(kind: keyof typeof SHOWN, text: string): string {
   const [start = ''] = SHOWN[kind].exec(text) ?? [];
-  return start === text ? text : `${start}…${sha256(text).slice(0, DIGITS)}`;
+  if (start === text) return text;
+  const value = `…${keyedDigest(text).slice(0, DIGITS)}~${digestKeyId()}`;
+  plainDigests.set(value, `…${sha256(text).slice(0, DIGITS)}`);
+  return start + value;
+}
+
+/** Returns the name as it is on every machine. It confirms a guess, so it belongs only next to the drill file, which has the values. */
+export const withPlainDigests = (name: string): string =>
+  name.replaceAll(HASHED_VALUE, (value) => plainDigests.get(value) ?? value);
+
+/** Whether two checks ask the same. If their digests have different keys, only what their names show can be compared. */
+export function isShownAs(today: string, earlier: string): boolean {
+  const [key] = KEY_ID.exec(today) ?? [];
+  if (key === undefined) return isPlainlyShownAs(today, earlier);
+  if (key === KEY_ID.exec(earlier)?.[0]) return today === earlier;
+  if (!earlier.includes('…'))
+    return new RegExp(`^${today.split(HASHED_VALUE).map(escapeRegExp).join(SPELLED_OUT)}$`).test(earlier);
+  const bare = (name: string, digests: RegExp): string => name.replaceAll(digests, '…');
+  if (bare(today, ANY_DIGEST) === bare(earlier, ANY_DIGEST)) return true;
+  // The digest of an address that is shown whole today can still be checked.
+  const ofValues = new RegExp(`(?<= )(?:${ANY_DIGEST.source})`, 'g');
+  return isPlainlyShownAs(bare(today, ofValues), bare(earlier, ofValues));
 }
 
 /** Whether a check with this name asks what one of an earlier version did, which had fewer digits, repeated the texts, or left out more of an address. */
-export function isShownAs(today: string, earlier: string): boolean {
+function isPlainlyShownAs(today: string, earlier: string): boolean {
   const name = today.replaceAll(/(?<=…[\da-f]{4})[\da-f]{12}/g, '');
   if (earlier === today || earlier === name) return true;
   const [, digits = '', rest = ''] = /^[^…]*…([\da-f]{4})( (?:answers|accepts) .*)$/s.exec(earlier) ?? [];
@@ -106,20 +135,30 @@ const hasSecret = (text: string): boolean =>
 /** `secrets: { token: { value: '…' } }` in TypeScript. */
 const LITERAL_SECRET = /\b(?:secrets|configs)\b[^;]*?:\s*\{\s*['"]?value\b/;
 
+const keyedHeader = (text: string): string =>
+  `# HMAC-SHA-256 of the file, with key ${digestKeyId()}: ${keyedDigest(text)}`;
+const HEADER = /^# (?:HMAC-)?SHA-256 of the file(?:, with key (?<key>\w+))?: (?<digest>[0-9a-f]{64})\n/;
+
 /** As `readRecordedText`, of a text that was read before. @param isStored whether the drill restores a stored backup */
-export function recordedText(file: string, text: string, isStored: boolean): string {
+export function recordedText(file: string, text: string, isStored: boolean, header = keyedHeader): string {
   const isYaml = !file.endsWith('.ts');
   if (!isYaml && !isStored && !/\bstoredBackup\(/.test(text) && !LITERAL_SECRET.test(text)) return text;
   const fields = isYaml ? salvageYaml(text) : {};
   const lines = Object.entries(typeof fields === 'object' && fields !== null ? fields : {}).map(
     ([name, value]) => yamlLine({ [name]: withoutTexts(value, name === 'env') }),
   );
-  return [`# SHA-256 of the file: ${sha256(text)}`, ...lines, ''].join('\n');
+  return [header(text), ...lines, ''].join('\n');
 }
 
-/** Returns the SHA-256 of the file, from what was recorded of it. */
+/** Returns the digest of the file, from what was recorded of it. */
 export const digestOfFile = (recorded: string): string =>
-  /^# SHA-256 of the file: ([0-9a-f]{64})\n/.exec(recorded)?.[1] ?? sha256(recorded);
+  HEADER.exec(recorded)?.groups?.['digest'] ?? sha256(recorded);
+
+/** Returns what can be compared of a recorded text with `other`: its digest only if both have the same key. */
+export const comparableText = (recorded: string, other: string): string =>
+  HEADER.exec(recorded)?.groups?.['key'] === HEADER.exec(other)?.groups?.['key']
+    ? recorded
+    : recorded.replace(HEADER, '\n');
 
 /** @param all also leaves out numbers, which may be passwords among variables */
 function withoutTexts(value: unknown, all: boolean): unknown {

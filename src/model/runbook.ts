@@ -9,7 +9,7 @@ export const RUNBOOK_CONTINUED = 'the runbook continued';
 
 export const RunbookFact = z.object({
   file: z.string().describe('name of the script or page'),
-  digest: hex64.describe('SHA-256 of the file, hexadecimal: which procedure was rehearsed'),
+  digest: hex64.describe('keyed digest of the file, hexadecimal: which procedure was rehearsed'),
   exitCode: z.int().nullable().describe('null if it did not end by itself'),
   seconds: duration.describe('from its first line to its end'),
   programs: z

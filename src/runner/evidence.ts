@@ -19,6 +19,7 @@ import { noteUnreported } from '../pipeline/report/unreported.ts';
 import { writeRunReport } from '../pipeline/report/write.ts';
 import { utcNow } from '../support/clock.ts';
 import { describeError, reasonOf } from '../support/errors.ts';
+import { chooseDigestKey } from '../support/keyed-digest.ts';
 import { asReachedHere } from '../support/project.ts';
 import { EXIT } from '../terminal/exit-codes.ts';
 import type { RunSettings } from './jobs/settings.ts';
@@ -41,6 +42,8 @@ export async function loadEvidenceTools(
   const facts = await loadFacts(evidence);
   const loaded = await readSigningKey({ file: signingKey, descriptor: signingKeyFd });
   for (const warning of loaded?.warnings ?? []) print(`warning: ${warning}`);
+  // Each CI job starts without a cache, and only the signing key is the same in all. Its signatures are deterministic.
+  chooseDigestKey(loaded?.key.sign(Buffer.from('swarm-drill digest key')).toString('hex'));
   const listed = facts?.facts.people?.operators?.filter(({ key }) => key === loaded?.key.id) ?? [];
   if (listed.length > 0 && !listed.some((person) => maySign(person, utcNow())))
     print(

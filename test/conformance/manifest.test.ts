@@ -188,6 +188,19 @@ describe('compared with its manifest', needs('root', 'python3', 'zip', '7-Zip'),
 });
 
 describe.for(['GNU', 'BusyBox'] as const)('with %s', needs('root', 'python3', 'busybox'), (programs) => {
+  test('the manifest confirms no guess of a short file, and still finds that it is damaged', async () => {
+    const volume = await openVolume(
+      `${FEW_FILES}; printf hunter2 >login; seq 200 >long; touch -d '1 year ago' login long`,
+      programs,
+    );
+    await volume.record();
+    const { hashes, checksums } = (await volume.read()).mounts[0] ?? expect.fail('no mount');
+    expect(hashes.map(([path]) => path).toSorted()).toEqual(['long', 'themes/current', 'themes/main.css']);
+    expect(checksums).toContainEqual(['login', sha256('hunter2').slice(0, 2)]);
+    await volume.run(overwrite('login', 'printf hunter3'));
+    expectFindings(await volume.compare(), [fault('file-hash-differs-from-production')]);
+  });
+
   test('the manifest has symlinks and owners, and says which secret files have data, without their hashes', async () => {
     const volume = await openVolume(
       String.raw`${FEW_FILES}; printf '\0\n' >newline.key; printf '\0\0\377' >late.key`,

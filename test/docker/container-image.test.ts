@@ -7,6 +7,7 @@ import { toolsRecipe } from '../../src/lab/image/images.ts';
 import { composeImage, postgresImage } from '../../src/lab/image/recipes.ts';
 import { RUN_LABEL } from '../../src/lab/labels.ts';
 import { findLabelled } from '../../src/lab/sweep.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { buildImage, commandOfPage, inContainer, optionOfPage } from '../support/docker/container-image.ts';
 import { DockerHost, USER } from '../support/docker/docker-host.ts';
@@ -113,6 +114,13 @@ describe(
       const stdout = await host.succeed(`cd ~/dump; ${commandOfPage('swarm-drill run')}`);
       expect(stdout).toMatch(/^recovered: shop-dump: .*no application was tested/m);
       expect(stdout).toMatch(/db +500 rows/);
+    });
+
+    test('signs a run with the option of the page', async () => {
+      const { id, privatePem } = createKeyPair();
+      const run = inContainer('run /srv/backups/shop.dump', optionOfPage('The signing key'));
+      await host.succeed(`cd ~/dump; export SWARM_DRILL_SIGNING_KEY='${privatePem}'; ${run}`);
+      expect(await host.succeed('tail -n 1 ~/dump/reports/ledger.jsonl')).toContain(`"key":"${id}"`);
     });
 
     test('reads borg, rclone and SSH, and pulls from a private registry, with the options of the page', async () => {

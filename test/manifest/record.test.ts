@@ -90,10 +90,12 @@ describe('swarm-drill manifest', needs('root', 'busybox', 'sqlite3'), () => {
     expect(await filesAt(manifest, '/archive')).toEqual([['2020.txt', 4, TIME, OF_ROOT]]);
     expect(await filesAt(manifest, '/dumps')).toEqual([['shop.sql', 5, TIME, OF_ROOT]]);
     expect(Object.fromEntries(mountAt(manifest, '/uploads').hashes)).toEqual({
-      'line\nbreak': createHash('sha256').update('a\n').digest('hex'),
-      'private/1.jpg': createHash('sha256').update('picture\n').digest('hex'),
       link: createHash('sha256').update('/etc\n').digest('hex'),
     });
+    expect(mountAt(manifest, '/uploads').checksums?.toSorted()).toEqual([
+      ['line\nbreak', createHash('sha256').update('a\n').digest('hex').slice(0, 2)],
+      ['private/1.jpg', createHash('sha256').update('picture\n').digest('hex').slice(0, 2)],
+    ]);
     expect(mountAt(manifest, '/uploads').nonZero?.toSorted()).toEqual([
       '.env',
       'login',

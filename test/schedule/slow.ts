@@ -5,6 +5,7 @@ export const SLOW: readonly string[] = [
   'cli/jobs',
   'cli/mistakes',
   'cli/old-secrets',
+  'cli/out-of-git',
   'cli/restore-forecast',
   'cli/run-dump',
   'cli/start',

@@ -98,7 +98,7 @@ export const jsonOption = (what: string): Option => new Option('--json', `print 
 export const signingKeyOption = (): Option =>
   new Option(
     '--signing-key <file>',
-    'private key that signs the evidence (default: the path in SWARM_DRILL_SIGNING_KEY_FILE, if set)',
+    'private key that signs the evidence (default: the path in SWARM_DRILL_SIGNING_KEY_FILE, or the key in SWARM_DRILL_SIGNING_KEY)',
   );
 
 export const signingKeyFdOption = (): Option =>

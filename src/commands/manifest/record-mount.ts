@@ -1,6 +1,7 @@
 // Records one mount: its listing, a sample of hashes, which secret files have data, and its SQLite databases.
 import { utcNow } from '../../support/clock.ts';
 import { reasonOf } from '../../support/errors.ts';
+import { LONGEST_PASSWORD_FILE } from '../../support/keyed-digest.ts';
 import {
   type FileEntry,
   type MountEnd,
@@ -30,6 +31,12 @@ export interface Recording {
 
 const DAY_MS = 86_400_000;
 
+/** They find 255 of 256 damaged files. One in 256 wrong guesses matches too, so they confirm none. */
+const CHECKSUM_DIGITS = 2;
+
+const mayBePassword = ([, bytes, , access]: FileEntry): boolean =>
+  access !== SYMLINK && (bytes ?? 0) <= LONGEST_PASSWORD_FILE;
+
 /** Yields nothing for a socket or a device. A failure becomes `unknown`. */
 export async function* recordMount(
   mount: LiveMount,
@@ -45,6 +52,7 @@ export async function* recordMount(
   const total = { files: 0, bytes: 0 };
   const databases: SqliteRecord[] = [];
   let hashes: MountEnd['hashes'] = [];
+  let checksums: MountEnd['hashes'] = [];
   let nonZero: string[] = [];
   let unknown: string | undefined;
   const fail = (error: unknown): void => {
@@ -74,9 +82,14 @@ export async function* recordMount(
     for (const path of await reader.findSqlite(candidates?.files().map(([name]) => name) ?? []))
       databases.push(await recordSqlite(reader, path, budget));
     const sampled = sample?.files() ?? [];
-    hashes = await reader.hash(sampled);
+    const all = await reader.hash(sampled);
+    const short = new Set(sampled.filter(mayBePassword).map(([path]) => path));
+    hashes = all.filter(([path]) => !short.has(path));
+    checksums = all
+      .filter(([path]) => short.has(path))
+      .map(([path, hash]) => [path, hash.slice(0, CHECKSUM_DIGITS)]);
     // The reader has refused to hash those whose content shows a secret.
-    const unhashed = sampled.filter(([path]) => !hashes.some(([hashed]) => hashed === path));
+    const unhashed = sampled.filter(([path]) => !all.some(([hashed]) => hashed === path));
     nonZero = await reader.findNonZero([...(secrets?.files() ?? []), ...unhashed].map(([path]) => path));
   } catch (error) {
     fail(error);
@@ -84,7 +97,14 @@ export async function* recordMount(
     await access.release();
   }
   yield* opening;
-  yield { record: 'mount-end', ...total, hashes, nonZero, ...(unknown !== undefined && { unknown }) };
+  yield {
+    record: 'mount-end',
+    ...total,
+    hashes,
+    checksums,
+    nonZero,
+    ...(unknown !== undefined && { unknown }),
+  };
   yield* databases;
 }
 

@@ -1,39 +1,47 @@
 // What decides how much a drill of a stored backup can find, as its plan records it. It is the same in each checkout.
 import type { Conditions } from '../../drill/conditions.ts';
 import { shown } from '../../drill/shown-text.ts';
+import { digestKeyId, keyedDigest } from '../../support/keyed-digest.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
 import { sha256 } from '../../support/sha256.ts';
 import type { BackupDrill, RestoreEntry } from '../../project/drill-file/definition.ts';
 import { sourcesOf } from './machine-needs.ts';
 
-/** @param drill as it is written */
+/** Keyed digests are getters, because a run chooses their key after it has loaded its drills. @param drill as it is written */
 export function scopeOf(drill: BackupDrill): NonNullable<Conditions['scope']> {
   const entries = Object.entries(drill.restore).map(
     ([name, entry]) => [redactPasswords(name), entry] as const,
   );
   return {
     // An address may have a password.
-    stores: sha256([...new Set(sourcesOf(drill).map((one) => JSON.stringify(one)))].sort().join('\n')),
+    get stores() {
+      return keyedDigest([...new Set(sourcesOf(drill).map((one) => JSON.stringify(one)))].sort().join('\n'));
+    },
+    get digestKey() {
+      return digestKeyId();
+    },
     leftOut: Object.keys(drill['leave-out'] ?? {}).sort(),
     restores: Object.fromEntries(
       entries
         .filter(([, entry]) => !('empty' in entry || 'project' in entry))
         .map(([name, entry]) => [name, digestOfPath(entry)]),
     ),
-    excuses: [
-      ...entries.flatMap(([name, entry]) => [
-        ...('empty' in entry ? [`${name} may be empty`] : []),
-        ...('read-only' in entry && entry['read-only'] ? [`${name} need not be writable`] : []),
-      ]),
-      ...Object.keys(drill.unused ?? {}).map((pattern) => `${pattern} need not be restored`),
-      ...(drill.manifest === false ? ['the backup need not match a manifest'] : []),
-      ...Object.entries(drill.copies ?? {}).flatMap(([name, copy]) =>
-        typeof copy === 'string' ? `${name} need not be in the backup` : [],
-      ),
-      ...[drill.runbook?.['may-fail'] ?? []]
-        .flat()
-        .map((text) => `lines with ${shown('command', text)} may fail`),
-    ].sort(),
+    get excuses() {
+      return [
+        ...entries.flatMap(([name, entry]) => [
+          ...('empty' in entry ? [`${name} may be empty`] : []),
+          ...('read-only' in entry && entry['read-only'] ? [`${name} need not be writable`] : []),
+        ]),
+        ...Object.keys(drill.unused ?? {}).map((pattern) => `${pattern} need not be restored`),
+        ...(drill.manifest === false ? ['the backup need not match a manifest'] : []),
+        ...Object.entries(drill.copies ?? {}).flatMap(([name, copy]) =>
+          typeof copy === 'string' ? `${name} need not be in the backup` : [],
+        ),
+        ...[drill.runbook?.['may-fail'] ?? []]
+          .flat()
+          .map((text) => `lines with ${shown('command', text)} may fail`),
+      ].sort();
+    },
   };
 }
 

@@ -12,6 +12,8 @@ import { parseMoment, pickItem, type PickOptions } from '../../sources/pick.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import type { Store, StoredFile, StoredItem } from '../../sources/store.ts';
 import type { Seconds } from '../../support/clock.ts';
+import { isTar } from '../../support/file-extensions.ts';
+import { LONGEST_PASSWORD_FILE } from '../../support/keyed-digest.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
 import {
   type FilesTarget,
@@ -247,7 +249,9 @@ export function withRecord<T extends StoredKind>(
     isRecorded = true;
   };
   const open = async (): Promise<Readable> => {
-    const hash = hasDigest && item.kind === 'file' ? createHash('sha256') : undefined;
+    const mayBePassword =
+      item.bytes <= LONGEST_PASSWORD_FILE && !isTar(item.path) && one.target.kind !== 'dump';
+    const hash = hasDigest && item.kind === 'file' && !mayBePassword ? createHash('sha256') : undefined;
     const watch = new Transform({
       // A slower reader gets all that has gathered as one piece. Each piece passes a dozen streams on its way into a server.
       readableHighWaterMark: 512 * 1024,

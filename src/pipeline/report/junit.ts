@@ -1,6 +1,8 @@
 // Renders junit.xml of a run, for CI servers: a suite per drill, a case per check, and one each for end, objectives and verdict.
 import { listObjectives } from '../../drill/verdict/verdict.ts';
 import { formatSeconds } from '../../support/clock.ts';
+import { HASHED_VALUE } from '../../drill/shown-text.ts';
+import { freeName } from '../../support/free-name.ts';
 import { statusOf } from './check-status.ts';
 import { renderXml } from './html.ts';
 import type { Report, Run } from './schema.ts';
@@ -35,12 +37,19 @@ const listCases = (report: Report) => [
   { name: 'the drill ran to its end', seconds: report.totalSeconds, problem: judgeCompletion(report) },
   { name: 'objectives met', seconds: report.actual.rtaSeconds ?? 0, problem: judgeObjectives(report) },
   { name: 'verdict is recovered', seconds: 0, problem: judgeVerdict(report) },
-  ...report.checks.map((check) => ({
-    name: `check: ${check.name}`,
-    seconds: check.seconds,
-    problem: judgeCheck(check),
-  })),
+  ...listChecks(report),
 ];
+
+/** CI servers follow a case by its name, and a digest changes with its key. */
+function listChecks({ checks }: Report) {
+  const taken = new Set<string>();
+  return checks.map((check) => {
+    const bare = check.name.replaceAll(HASHED_VALUE, '…');
+    const name = bare === check.name ? bare : freeName(bare, taken);
+    taken.add(name);
+    return { name: `check: ${name}`, seconds: check.seconds, problem: judgeCheck(check) };
+  });
+}
 
 function judgeCompletion({ failure, complete, reason }: Report): Problem | null {
   if (!failure) return complete ? null : { kind: 'error', message: reason };

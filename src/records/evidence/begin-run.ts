@@ -1,5 +1,4 @@
 // The start of a run's evidence, before a lab is opened: the plan on disk, its time-stamp, and an entry in the ledger.
-import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { writeEarlierResults } from '../../pipeline/report/earlier-results.ts';
@@ -8,9 +7,11 @@ import { readAccepted } from '../../pipeline/verify/trends/accepted.ts';
 import { recordObjectives } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
 import type { RunOptions } from '../../drill/runtime.ts';
+import { digestOfFile, readRecordedText } from '../../drill/shown-text.ts';
 import { DEFAULT_TAGS } from '../../drill/tags.ts';
 import { utcNow } from '../../support/clock.ts';
 import { reasonOf } from '../../support/errors.ts';
+import { keyedDigest } from '../../support/keyed-digest.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { digestOfLists } from './digest-of-lists.ts';
@@ -142,11 +143,14 @@ async function buildPlan(
           name,
           title,
           file: relative(process.cwd(), file),
-          sha256: sha256(await readFile(file)),
+          sha256: digestOfFile(await readRecordedText({ file, plan })),
           tags: [...(plan.tags ?? DEFAULT_TAGS)],
           objectives: recordObjectives({ ...plan.objectives, ...objectives }),
           ...(plan.runbook && {
-            runbook: { ...plan.runbook, file: relative(process.cwd(), plan.runbook.file) },
+            runbook: {
+              file: relative(process.cwd(), plan.runbook.file),
+              sha256: keyedDigest(plan.runbook.sha256),
+            },
           }),
           ...(plan.scope && {
             ...plan.scope,

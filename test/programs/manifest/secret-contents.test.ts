@@ -11,6 +11,7 @@ const TIME = 1_700_000_000;
 const FILES = Object.entries({
   'acme.json': '{ "Account": { "PrivateKey": "made-up" } }',
   'wp-config.php': "<?php define('DB_PASSWORD', 'made-up');",
+  'app.toml': 'url: postgres://shop:made-up@db/shop',
   'notes.txt': 'water the plants',
 });
 

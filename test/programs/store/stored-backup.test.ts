@@ -142,6 +142,6 @@ test('the report has nothing of what such a drill says, except its digest', asyn
   const file = join(stage.path, 'night.drill.ts');
   await writeFile(file, "storedBackup({ restic: 'rest:https://me:hunter2@nas/' });\n");
   expect(await readRecordedText({ file, plan: {} as Drill['plan'] })).toMatch(
-    /^# SHA-256 of the file: [\da-f]{64}\n$/,
+    /^# HMAC-SHA-256 of the file, with key \w+: [\da-f]{64}\n$/,
   );
 });

@@ -1,7 +1,18 @@
 // No text that somebody typed into an expectation is in the name of its check, or in a refusal of it.
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { findLess, listGone } from '../../../src/records/evidence/format/as-strict.ts';
-import { isShownAs, recordedText, shown, withoutTyped } from '../../../src/drill/shown-text.ts';
+import { scopeOf } from '../../../src/drill-kinds/stored-backup/scope.ts';
+import type { BackupDrill } from '../../../src/project/drill-file/definition.ts';
+import { chooseDigestKey } from '../../../src/support/keyed-digest.ts';
+import { sha256 } from '../../../src/support/sha256.ts';
+import {
+  digestOfFile,
+  isShownAs,
+  recordedText,
+  shown,
+  withoutTyped,
+  withPlainDigests,
+} from '../../../src/drill/shown-text.ts';
 import { usage } from '../../../src/support/errors.ts';
 
 test.for<[Parameters<typeof shown>[0], string]>([
@@ -45,7 +56,7 @@ test.for<[Parameters<typeof shown>[0], string, string]>([
   ['command', 'PGPASSWORD=hunter2 psql', ''],
   ['value', 'hunter2', ''],
 ])('%s %s is shown up to its first value', ([kind, text, start]) => {
-  expect(shown(kind, text)).toMatch(/^[^…]*…[\da-f]{16}$/);
+  expect(shown(kind, text)).toMatch(/^[^…]*…[\da-f]{16}~[\da-f]{6}$/);
   expect(shown(kind, text).split('…')[0]).toBe(start);
   expect(shown(kind, text)).not.toBe(shown(kind, `${text}3`));
 });
@@ -54,8 +65,8 @@ test('a refusal names what is shown of the statement, and repeats no more of it'
   const sql = "select 1 from users were token = 'hunter2'";
   const refusal = (near: string) =>
     withoutTyped(usage(`${sql}: syntax error at or near "${near}"`, ''), sql) as Error;
-  expect(refusal('were').message).toMatch(/^select 1 from users were token = …[\da-f]{16}: .* near "were"$/);
-  expect(refusal("token = 'hunter2'").message).toMatch(/…[\da-f]{16}: .* near "token = '…'"$/);
+  expect(refusal('were').message).toMatch(/^select 1 from users were token = …[\da-f~]+: .* near "were"$/);
+  expect(refusal("token = 'hunter2'").message).toMatch(/…[\da-f~]+: .* near "token = '…'"$/);
 });
 
 test.for<[string, string, string, ('sql' | 'command')?]>([
@@ -128,7 +139,8 @@ test.for<[string, string, string]>([
     'www/customers/4711-hunter.pdf: at least 1',
     'www/customers/*.pdf: at least 1',
   ],
-])('%s is the name of %j, and not of %j', ([today, same, other]) => {
+])('%s is the name of %j, and not of %j', ([keyed, same, other]) => {
+  const today = withPlainDigests(keyed);
   expect(isShownAs(today, same)).toBe(true);
   expect(isShownAs(today, other)).toBe(false);
   // Some versions wrote four digits.
@@ -142,4 +154,43 @@ test.for([
   ['a.drill.ts', "await stack(files, { secrets: { key: { env: 'KEY' }, pin: { value: '73915528' } } });"],
 ] as const)('the recorded text of %s has no literal secret', ([file, text]) => {
   expect(recordedText(file, text, false)).not.toContain('73915528');
+});
+
+describe('a reader of a report, who lacks the key', () => {
+  function withKey<T>(key: string, make: () => T): T {
+    const before = chooseDigestKey();
+    chooseDigestKey(key);
+    const made = make();
+    chooseDigestKey(before);
+    return made;
+  }
+  const named = (key: string, text: string): string => withKey(key, () => page(':80/', text));
+
+  test('can test no guess against a value or a drill file', () => {
+    const text = 'from: { restic: "rest:https://ann:hunter2@nas/" }';
+    const published = (key: string) =>
+      withKey(key, () => [
+        shown('value', 'hunter2').slice(1, 5),
+        digestOfFile(recordedText('a.drill.yml', text, true)),
+        scopeOf({ from: { restic: 'rest:https://ann:hunter2@nas/' }, restore: {} } as unknown as BackupDrill)
+          .stores,
+      ]);
+    expect(published('ours')).toEqual(published('ours'));
+    for (const guessed of published('theirs')) expect(published('ours')).not.toContain(guessed);
+  });
+
+  test('sees that a value has changed', () => {
+    expect(isShownAs(named('ours', 'Ada'), named('ours', 'Ada'))).toBe(true);
+    expect(isShownAs(named('ours', 'A'), named('ours', 'Ada'))).toBe(false);
+  });
+
+  test('follows a check across a new key, and from the plain digests of stored runs', () => {
+    const today = named('ours', 'Ada');
+    const plain = withPlainDigests(today);
+    expect(plain).toContain(`…${sha256('Ada').slice(0, 16)}`);
+    for (const earlier of [named('former', 'Ada'), plain, plain.slice(0, -12)]) {
+      expect(isShownAs(today, earlier)).toBe(true);
+      expect(isShownAs(today, earlier.replace('200', '404'))).toBe(false);
+    }
+  });
 });

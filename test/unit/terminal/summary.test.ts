@@ -454,7 +454,6 @@ test('says how to enter what was kept, and how to remove it', () => {
   const lines = summaryOf(lastIs({ t: 99, event: 'cleanup', cleanup }));
   expect(lines).toContain('  the lab was kept; open a shell with: docker exec -it node sh');
   expect(lines).toContain('  open it in a browser with: node src/cli/start.mjs open shop --lab 1');
-  expect(lines).toContain();
   expect(lines).toContain('  remove it with: node src/cli/start.mjs clean --all');
   expect(lines).toContain('  it will be removed automatically on 24 November 2026, 02:15 UTC');
 });

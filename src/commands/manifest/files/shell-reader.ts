@@ -35,7 +35,7 @@ has "$@" || exit 0
 for file; do if has "$file"; then printf '%s\0' "$file"; fi; done`;
 
 /** The engine does not know the names of a service's env files, so their content has to tell. */
-const NEVER_HASHED = String.raw`^${SQLITE_MAGIC}|PRIVATE KEY|^(export )?[a-z_][a-z0-9_]{2,}=|(password|secret|token|salt|key).? *[=:,]`;
+const NEVER_HASHED = String.raw`^${SQLITE_MAGIC}|PRIVATE KEY|^(export )?[a-z_][a-z0-9_]{2,}=|(password|secret|token|salt|key).? *[=:,]|://[^/:@ ]*:[^/@ ]+@`;
 
 /** A file from the current second could change again and keep its time. */
 const HASH = String.raw`now=$(date +%s)

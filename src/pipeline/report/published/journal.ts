@@ -27,7 +27,7 @@ export function cleanJournal(journal: string): CleanedJournal | undefined {
   const [plan] = selectEvents(events, 'plan');
   if (typeof plan?.text !== 'string' || !isOfUser(plan)) return undefined;
   const text = isWhole(plan)
-    ? unlessDamaged(() => recordedText(plan.file, plan.text, plan.stored === true), '…')
+    ? unlessDamaged(() => recordedText(plan.file, plan.text, plan.stored === true, plainHeader), '…')
     : plan.text;
   const none: Replacements = new Map();
   const names = text === plan.text ? none : unlessDamaged(() => shownNames(plan, events), none);
@@ -45,6 +45,9 @@ export function cleanJournal(journal: string): CleanedJournal | undefined {
   });
   return { text: lines.join('\n'), found: [...found], names };
 }
+
+/** The run's plan has this digest, and `verify` compares the two. */
+const plainHeader = (text: string): string => `# SHA-256 of the file: ${sha256(text)}`;
 
 /** An event of a damaged journal may lack any field. */
 function unlessDamaged<T>(read: () => T, otherwise: T): T {

@@ -1,6 +1,7 @@
 // What the journal keeps of a runbook: its lines as reports show them, and how each has ended.
 import type { RunbookFact } from '../../../model/runbook.ts';
 import { roundToThousandths } from '../../../support/clock.ts';
+import { keyedDigest } from '../../../support/keyed-digest.ts';
 import type { Foreign } from './foreign.ts';
 import type { Trouble } from './judge.ts';
 import type { PlannedRunbook } from './plan.ts';
@@ -25,7 +26,7 @@ export function factOf(
   const written = shownRunbook(runbook).slice(0, lines.at(-1) === '' ? -1 : undefined);
   return {
     file,
-    digest,
+    digest: keyedDigest(digest),
     exitCode,
     steps: [...steps],
     seconds: roundToThousandths(seconds),

@@ -3,7 +3,7 @@
 import { open } from 'node:fs/promises';
 import { posix, relative } from 'node:path';
 import { z } from 'zod';
-import { isShownAs } from '../../../drill/shown-text.ts';
+import { isShownAs, withPlainDigests } from '../../../drill/shown-text.ts';
 import { parseImageName } from '../../../lab/named/name.ts';
 import { besideDrill } from '../../../support/beside-drill.ts';
 import { utcNow } from '../../../support/clock.ts';
@@ -41,11 +41,13 @@ export async function readProof(
   const known = await readText(fileOf(drillFile))
     .then((text) => Proof.parse(JSON.parse(text)))
     .catch(() => undefined);
-  if (known?.of !== (await digestOfFiles(restored, drillFile))) return undefined;
-  const services = await digestOfServices(restored).catch(() => undefined);
-  if (known.services !== undefined) return isSame(known.services, services) ? known.holds : undefined;
-  // It counts, and from tonight on a change of the services does, too.
-  if (services) await write(restored, drillFile, { ...known, services });
+  if (!known) return undefined;
+  const now = await digestsOf(restored, drillFile, withoutPasswords);
+  if (known.of === now.of && known.services && isSame(known.services, now.services)) return known.holds;
+  // A stored proof may have digests of the passwords too, or none of the services. It counts, and gets those of today.
+  const whole = await digestsOf(restored, drillFile, (text) => text);
+  if (known.of !== whole.of || (known.services && !isSame(known.services, whole.services))) return undefined;
+  if (now.services) await write(restored, drillFile, { ...known, ...now });
   return known.holds;
 }
 
@@ -55,14 +57,20 @@ export async function keepProof(
   drillFile: string,
   holds: readonly string[],
 ): Promise<void> {
-  const of = await digestOfFiles(restored, drillFile);
-  const services = await digestOfServices(restored).catch(() => undefined);
-  if (services) await write(restored, drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
+  const { of, services } = await digestsOf(restored, drillFile, withoutPasswords);
+  if (services)
+    await write(restored, drillFile, {
+      proof: 1,
+      of,
+      services,
+      at: utcNow(),
+      holds: holds.map(withPlainDigests),
+    });
 }
 
 /** Whether a proof lists the expectation with this name. Older versions stored other names for the same expectation. */
 export const isAmong = (name: string, holds: readonly string[]): boolean =>
-  holds.some((stored) => isShownAs(name, stored));
+  holds.some((stored) => isShownAs(withPlainDigests(name), withPlainDigests(stored)));
 
 function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: string): string {
   // Two expectations look the same if they differ only in redacted text.
@@ -86,35 +94,58 @@ const isSame = (before: Digests, now: Digests = {}): boolean =>
   Object.keys(before).length === Object.keys(now).length &&
   Object.entries(before).every(([name, digest]) => now[name] === digest);
 
-async function digestOfFiles({ session, runbook }: RestoredStacks, drillFile: string): Promise<string> {
-  const files = [
-    drillFile,
-    ...session.stacks.flatMap((stack) => stack.files.map((file) => hereOf(stack, file))),
-  ];
-  const texts = await Promise.all(files.map((file) => readText(file)));
+/** Returns a text as it goes into a digest. @param name of its variable or file */
+type Mask = (text: string, name?: string) => string;
+
+/** Narrower than elsewhere: a change of `KEYCLOAK_IMPORT` or `proxy_pass` has to end the proof. */
+const OF_PASSWORD = /(?:pass(?:w(?:or)?d)?|secret|token|[._]key|_pwd)(?:\.txt)?$/i;
+const PASSWORD_IN_TEXT =
+  /((?:passw(?:or)?d|requirepass)['"]?(?: ?[:=,] ?| )|(?:pass|secret|token)['"]? ?[:=] ?)(?:'[^'\n]*'|"[^"\n]*"|[^\s,]+)/gi;
+
+/** Whoever reads the proof has the drill file, and may lack the others. Passwords decide who is let in, not what there is. */
+const withoutPasswords: Mask = (text, name = '') =>
+  OF_PASSWORD.test(name)
+    ? ''
+    : text.replaceAll(PASSWORD_IN_TEXT, '$1').replaceAll(/(:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@');
+
+const digestsOf = async (restored: RestoredStacks, drillFile: string, mask: Mask) => ({
+  of: await digestOfFiles(restored, drillFile, mask),
+  services: await digestOfServices(restored, mask).catch(() => undefined),
+});
+
+async function digestOfFiles(
+  { session, runbook }: RestoredStacks,
+  drillFile: string,
+  mask: Mask,
+): Promise<string> {
+  const files = session.stacks.flatMap((stack) => stack.files.map((file) => hereOf(stack, file)));
+  const texts = await Promise.all([
+    readText(drillFile),
+    ...files.map(async (file) => mask(await readText(file))),
+  ]);
   return sha256(JSON.stringify(runbook ? [...texts, runbook.runbook.digest] : texts));
 }
 
-async function digestOfServices(restored: RestoredStacks): Promise<Digests> {
+async function digestOfServices(restored: RestoredStacks, mask: Mask): Promise<Digests> {
   const { stacks, leftOut, ofProject } = restored.session;
   const digests: Digests = {};
   const mounted = (await Promise.all((ofProject ?? []).map(listFiles))).flat();
   for (const stack of stacks)
     for (const service of stack.services)
       if (!leftOut.has(service.fullName))
-        digests[service.fullName] = await digestOf(service, stack, restored, mounted);
+        digests[service.fullName] = await digestOf(service, stack, restored, { mounted, mask });
   return digests;
 }
 
 /**
- * Returns four digits for the image behind the tag, the values of variables, and the files and configs that the service mounts. There may be
- * passwords among them, which a longer digest would help to guess. Secrets are left out: they decide who is let in, not what there is.
+ * Returns four digits for the image behind the tag, the values of variables, and the files and configs that the service mounts. A longer
+ * digest would help to guess a password that `mask` does not recognise.
  */
 async function digestOf(
   { image, run, environment, labels, mounts, configs }: ServiceFacts,
   stack: StackFacts,
   { session, found }: RestoredStacks,
-  mounted: readonly HostFile[],
+  { mounted, mask }: { readonly mounted: readonly HostFile[]; readonly mask: Mask },
 ): Promise<string> {
   const { local } = parseImageName(image);
   const fact = session.swarm.lab.images.find(({ reference }) => reference === local);
@@ -127,7 +158,7 @@ async function digestOf(
   );
   const contents = files
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-    .map(async ({ file, name }) => [name, await digestOfFile(file)]);
+    .map(async ({ file, name }) => [name, await digestOfFile(file, mask)]);
   const values = stack.configs
     .filter(({ name }) => configs.includes(name))
     .map(async ({ name, fullName, file }) => {
@@ -135,11 +166,14 @@ async function digestOf(
       return [
         name,
         file === undefined
-          ? sha256(external?.value ?? '')
-          : await digestOfFile({ from: hereOf(stack, file) }),
+          ? sha256(Buffer.from(mask(external?.value.toString('latin1') ?? '', name), 'latin1'))
+          : await digestOfFile({ from: hereOf(stack, file) }, mask),
       ];
     });
-  const all = [local, software, run, environment, labels, await Promise.all([...contents, ...values])];
+  const variables = Object.fromEntries(
+    Object.entries(environment).map(([name, value]) => [name, mask(value, name)]),
+  );
+  const all = [local, software, mask(run), variables, labels, await Promise.all([...contents, ...values])];
   return sha256(JSON.stringify(all)).slice(0, 4);
 }
 
@@ -147,7 +181,14 @@ async function digestOf(
 const READ = 1024 * 1024;
 
 /** As the lab gets it, with line ends as on Linux: Git may check the file out with others. */
-async function digestOfFile({ from, otherIn }: Pick<HostFile, 'from' | 'otherIn'>): Promise<string> {
+async function digestOfFile(
+  { from, otherIn }: Pick<HostFile, 'from' | 'otherIn'>,
+  mask: Mask,
+): Promise<string> {
+  const digestOfStart = (start: Buffer, size: number): string =>
+    sha256(
+      JSON.stringify([mask(start.toString('latin1').replaceAll('\r\n', '\n'), from), size > READ && size]),
+    );
   if (otherIn !== undefined) {
     const committed = await readCommitted(otherIn, from);
     return digestOfStart(committed.subarray(0, READ), committed.length);
@@ -157,6 +198,3 @@ async function digestOfFile({ from, otherIn }: Pick<HostFile, 'from' | 'otherIn'
   const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.min(size, READ)), 0, null, 0);
   return digestOfStart(buffer.subarray(0, bytesRead), size);
 }
-
-const digestOfStart = (start: Buffer, size: number): string =>
-  sha256(JSON.stringify([start.toString('latin1').replaceAll('\r\n', '\n'), size > READ && size]));

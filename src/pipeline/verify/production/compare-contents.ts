@@ -35,7 +35,7 @@ def differs(sampled):
     try:
         if not is_unchanged():
             return None
-        found = digest(path) != sampled['hash'] if 'hash' in sampled else is_zeros(path)
+        found = not digest(path).startswith(sampled['hash']) if 'hash' in sampled else is_zeros(path)
         return found if is_unchanged() else None
     except (FileNotFoundError, NotADirectoryError):
         return None

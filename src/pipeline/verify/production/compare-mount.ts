@@ -53,7 +53,7 @@ export async function compareRestored(
       listedAt: Date.parse(mount.listedAt) / 1000,
       copiedAt: copiedAtOf(matched),
       rpo,
-      hashes: new Map(mount.hashes as Iterable<[string, string]>),
+      hashes: new Map([...mount.hashes, ...(mount.checksums ?? [])] as [string, string][]),
       nonZero: mount.nonZero && new Set(mount.nonZero),
       isIgnored: ignoredIn(matched, targets),
       lacksSymlink: lacksSymlinkIn(matched),

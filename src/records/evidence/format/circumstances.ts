@@ -1,6 +1,7 @@
 // What has to be known with a result: the run was sealed late, less was asked than in the run before, the clock went back, or its files were
 // removed too early.
 import { groupBy } from '../../../support/backports/backports.ts';
+import { isShownAs } from '../../../drill/shown-text.ts';
 import { findLess, listGone } from './as-strict.ts';
 import { nameOfRule, parseDuration } from './duration.ts';
 import type { People } from './facts.ts';
@@ -183,9 +184,13 @@ type PlannedDrill = EvidencePredicate['plan']['drills'][number];
 function findOtherScope(now?: PlannedDrill, before?: PlannedDrill): string[] {
   if (now?.stores === undefined || before?.stores === undefined) return [];
   const added = (now.leftOut ?? []).filter((name) => !before.leftOut?.includes(name));
-  const excuses = (now.excuses ?? []).filter((one) => before.excuses?.includes(one) === false);
+  const excuses = (now.excuses ?? []).filter(
+    (one) => before.excuses?.some((other) => isShownAs(one, other)) === false,
+  );
   return [
-    ...(now.stores === before.stores ? [] : ['read its backups from another place than before']),
+    ...(now.stores === before.stores || now.digestKey !== before.digestKey
+      ? []
+      : ['read its backups from another place than before']),
     ...(added.length > 0 ? [`left out ${added.join(', ')}, which ran before`] : []),
     ...Object.entries(now.restores ? (before.restores ?? {}) : {}).flatMap(([name, digest]) => {
       if (now.restores?.[name] === undefined) return `no longer restored ${name}`;

@@ -47,7 +47,11 @@ export const PlanRecord = z.object({
         .object({ file: z.string(), sha256: hex64 })
         .optional()
         .describe('the script or page that people follow, and that the drill rehearsed'),
-      stores: hex64.optional().describe('SHA-256 of where the drill reads its backups'),
+      stores: hex64.optional().describe('digest of where the drill reads its backups'),
+      digestKey: z
+        .string()
+        .optional()
+        .describe('id of the secret key of that digest; absent for a plain SHA-256'),
       leftOut: z.array(z.string()).optional().describe('services that do not run in the drill'),
       restores: z
         .record(z.string(), z.string())

@@ -1,4 +1,5 @@
 // What changed between the last recovered run of a drill and a later one that did not recover.
+import { comparableText } from '../../../drill/shown-text.ts';
 import type { Report } from '../../../pipeline/report/schema.ts';
 import { formatOthers } from '../../../pipeline/report/measure/side-by-side.ts';
 import { formatLossWindow, formatObjective, formatTime } from '../../../pipeline/report/view/format.ts';
@@ -24,12 +25,18 @@ export async function findDifferences(
 ) {
   if (!before || !now || before === now) return [];
   const [past, present] = await Promise.all([readReport(reports, before), readReport(reports, now)]);
-  const [a, b] = [collectFacts(before, present && past), collectFacts(now, past && present)];
+  const [a, b] = [
+    collectFacts(before, asComparable(past, present)),
+    collectFacts(now, asComparable(present, past)),
+  ];
   return Object.keys({ ...a, ...b }).flatMap((what) => {
     const [was = 'none', is = 'none'] = [a[what], b[what]];
     return was === is ? [] : [{ what, before: was, now: is }];
   });
 }
+
+const asComparable = (report: Report | undefined, other: Report | undefined): Report | undefined =>
+  report && other && { ...report, text: comparableText(report.text, other.text) };
 
 const collectFacts = ({ run, result }: Occurrence, report: Report | undefined): Facts => ({
   commit: run.commit || 'not known',

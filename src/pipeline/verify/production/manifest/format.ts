@@ -70,6 +70,8 @@ const MountEnd = z.object({
   bytes: count,
   /** SHA-256 of a sample of the files, or of a symlink's target and a newline. Each had its listed size and time before and after it was read. */
   hashes: z.array(z.tuple([z.string(), z.string()])),
+  /** The same for short files, which may be a password: only the first two digits, which one in 256 guesses has. */
+  checksums: z.array(z.tuple([z.string(), z.string()])).optional(),
   /** Secret files, which get no hash, that have a byte other than null. */
   nonZero: z.array(z.string()).optional(),
   unknown,

@@ -10,6 +10,7 @@ import { readStack } from '../../../../../src/project/compose/read-stack.ts';
 import type { Reply } from '../../../../../src/pipeline/verify/expect/question.ts';
 import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
 import { needsData } from '../../../../../src/pipeline/verify/checks/without-data.ts';
+import { chooseDigestKey } from '../../../../../src/support/keyed-digest.ts';
 
 const COMPOSE = `
 services:
@@ -272,4 +273,24 @@ test('a proof of an older version counts, and notices changes from then on', asy
   ).toMatchObject({
     result: 'unproven',
   });
+});
+
+test('the proof is the same with every password and every key of digests', async () => {
+  const proofWith = async (password: string): Promise<object> => {
+    const file = join(directory, 'kv.proof.json');
+    await rm(file, { force: true });
+    chooseDigestKey(password);
+    await writeFile(
+      join(directory, 'web.env'),
+      `DB_PASSWORD=${password}\nDB=postgres://web:${password}@db/\n`,
+    );
+    await writeFile(join(directory, 'site.conf'), `password = "${password}"\n`);
+    await writeFile(
+      join(directory, 'kv.yml'),
+      COMPOSE.replace('DEMO:', `ADMIN_PASSWORD: ${password}, DEMO:`),
+    );
+    await judge([{ ...PAGE, name: `${PAGE.name}, with ${shown('value', 'Ada')}` }]);
+    return { ...(JSON.parse(await readFile(file, 'utf8')) as object), at: '' };
+  };
+  expect(await proofWith('hunter2')).toEqual(await proofWith('swordfish'));
 });

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { openReleasedProject } from '../../../../support/released.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCheck } from '../../../../../src/drill/run-check.ts';
-import { isShownAs } from '../../../../../src/drill/shown-text.ts';
+import { isShownAs, withPlainDigests } from '../../../../../src/drill/shown-text.ts';
 import type { CheckResult } from '../../../../../src/model/check.ts';
 import { readStacks, type Session } from '../../../../../src/pipeline/deploy/session.ts';
 import { BackupDrill } from '../../../../../src/project/drill-file/definition.ts';
@@ -51,7 +51,8 @@ test('a released proof counts, and names the expectations that hold without any 
   expect(result).toBe('pass');
   const now = excluded?.map(({ what }) => what.replace(/ holds without any data$/, '')) ?? [];
   expect(now).toHaveLength(holds.length);
-  for (const [index, name] of now.entries()) expect(isShownAs(name, holds[index] ?? ''), name).toBe(true);
+  for (const [index, name] of now.entries())
+    expect(isShownAs(withPlainDigests(name), holds[index] ?? ''), name).toBe(true);
   expect(now).toContain('web:8080/ answers with status 200');
   expect(now.join()).not.toMatch(/crm-password|made for|Welcome/);
 });

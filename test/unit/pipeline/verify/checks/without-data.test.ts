@@ -40,6 +40,8 @@ async function run(mounts: readonly object[] = []) {
     mode: 'replicated',
     mounts,
     configs: [],
+    run: '',
+    environment: {},
     labels: {},
     ports: [],
   };

@@ -143,5 +143,5 @@ test.for<[Parameters<typeof ask>[0], string]>([
   ],
   [{ count: '*', in: 'keys' }, 'the number of keys in the service `keys` should be at least 1'],
 ])('states %j as a sentence that repeats no secret', ([expectation, claim]) => {
-  expect(ask(expectation).claim.replaceAll(/…[\da-f]{16}/g, '<redacted>')).toBe(claim);
+  expect(ask(expectation).claim.replaceAll(/…[\da-f~]+/g, '<redacted>')).toBe(claim);
 });
