@@ -3,7 +3,7 @@
 // 1. Read the drill.
 export { readOf } from './backup-drill.ts';
 export { listLocalPaths, sourcesOf } from './stored-backup/machine-needs.ts';
-export { requireNames } from './stored-backup/needs.ts';
+export { listAskedServices, requireNames } from './stored-backup/needs.ts';
 export { requireAccepted } from './stored-backup/read-drill.ts';
 export type { ReadDrill } from './stored-backup/read-drill.ts';
 

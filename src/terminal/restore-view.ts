@@ -1,9 +1,12 @@
 // What a real restore prints: its plan, each step with the time that it took in the last drill, and how it has ended.
+import { join } from 'node:path';
+import type { Finished } from '../commands/restore/machine/progress.ts';
 import type { Outcome } from '../commands/restore/outcome/outcome.ts';
 import { publishedTasks, SIGNS, type TimedStep } from '../commands/restore/outcome/report.ts';
 import type { Plan } from '../commands/restore/plan/plan.ts';
 import type { Row } from '../commands/restore/plan/row.ts';
 import { statusOf } from '../pipeline/report/check-status.ts';
+import { formatDate } from '../sources/wording.ts';
 import { formatSeconds, monotonic, roundToThousandths, utcNow } from '../support/clock.ts';
 import { type DrillError, shownOutput } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';
@@ -39,6 +42,15 @@ export function printPlan({ job, sections }: Plan): void {
     rows.forEach(printRow);
   }
   print('');
+}
+
+export function printSkipped(name: string, { result, at }: Finished, reports: string): void {
+  print(
+    `skipped ${name}: ${SIGNS[result].word.toLowerCase()} (${formatDate(new Date(at))}). This run resumes an unfinished command`,
+  );
+  print(
+    `  Its report in ${join(reports, 'restores')} lists what is left to do. To restore it again, run \`swarm-drill restore ${name} --set-aside\`.`,
+  );
 }
 
 /** Returns all that the program of the error has printed, without the passwords that are known. */

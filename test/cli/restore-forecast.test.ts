@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RestoreForecast } from '../../src/model/restore-forecast.ts';
-import { postgres, type Project, writeProject } from '../compose/support/projects.ts';
+import { postgres, type Project, web, writeProject } from '../compose/support/projects.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import {
@@ -20,10 +20,39 @@ import { skipWithout } from '../support/needs.ts';
 
 const KEYS = { 'radio/.keys': 'keys' };
 const CONFLICT = withPassword('PW: tulip-of-production\n');
+const asStack = (name: string, secrets: Project['drill']['secrets']): Project => ({
+  ...EXTERNAL_SECRET,
+  drill: { ...EXTERNAL_SECRET.drill, stack: { shop: `../${name}/compose.yml` }, secrets },
+});
 const PROJECTS = {
   bound: MACHINE_BOUND,
   secret: EXTERNAL_SECRET,
-  literal: { ...EXTERNAL_SECRET, drill: { ...EXTERNAL_SECRET.drill, secrets: { key: { value: 'tulip' } } } },
+  literal: asStack('literal', { key: { value: 'tulip' } }),
+  'real-secret': asStack('real-secret', { key: { command: 'echo tulip' } }),
+  'test-password': withPassword(''),
+  'env-file': {
+    ...withPassword(''),
+    files: { ...withPassword('').files, 'live.env': 'PW=tulip' },
+    drill: { ...CONFLICT.drill, env: ['../env-file/live.env'] },
+  },
+  version: galleryWith({
+    services: { app: { ...idle, image: 'keycloak:${KEYCLOAK_TAG}' } },
+    drill: { env: { KEYCLOAK_TAG: '26' } },
+  }),
+  sidecars: galleryWith({
+    services: {
+      saver: { ...idle, command: 'restic forget --prune' },
+      cron: { ...idle, environment: { BORG_REPO: '/repository' } },
+      scheduler: { ...idle, image: 'mcuadros/ofelia' },
+    },
+  }),
+  'shared-env': galleryWith({
+    services: {
+      web: { ...web, volumes: ['media:/media'], environment: { BORG_REPO: '/repository' } },
+      worker: { ...idle, environment: { BORG_REPO: '/repository' } },
+      cache: idle,
+    },
+  }),
   conflict: CONFLICT,
   same: withPassword('PW="tulip-$$of-the-lab" # as Compose quotes it\nUNUSED=other\n'),
   'backed-up': {
@@ -107,12 +136,29 @@ describe('validate', () => {
         expect.stringContaining('has a different value for PW than'),
       ]);
     expect(linesOf('same', 'refusals')).toEqual([]);
-    expect(linesOf('same', 'warnings')).toEqual([expect.stringContaining('get PW from')]);
+    expect(linesOf('same', 'warnings')).toEqual([]);
   });
 
-  test('warns of a literal secret', () => {
-    expect(linesOf('literal', 'warnings')).toEqual(['test values from the drill: secret key']);
-    expect(linesOf('secret', 'warnings')).toEqual([]);
+  test('refuses a secret that has only a test value, and no other', () => {
+    expect(rowsOf('literal', 'refusals')).toMatchObject([
+      { subject: 'secret "key"', fix: expect.stringContaining('secrets: { key: { file: <path> } }') },
+    ]);
+    expect(rowsOf('real-secret', 'refusals')).toEqual([]);
+  });
+
+  test('refuses a password that is written in the drill file, but neither one from a file nor another variable', () => {
+    expect(rowsOf('test-password', 'refusals')).toMatchObject([{ subject: 'variable PW' }]);
+    for (const name of ['env-file', 'version'] as const) {
+      expect(rowsOf(name, 'refusals')).toEqual([]);
+      expect(linesOf(name, 'warnings')).toEqual([expect.stringContaining('variables from the drill')]);
+    }
+  });
+
+  test('names the sidecars that will wait, and takes a variable of the application for no sign', () => {
+    expect(rowsOf('sidecars', 'warnings')).toMatchObject([
+      { detail: 'saver (runs restic), cron (has BORG_REPO), scheduler (its image is ofelia)' },
+    ]);
+    expect(rowsOf('shared-env', 'warnings')).toEqual([]);
   });
 
   test('prints no value of a variable, secret or driver option', () => {

@@ -40,6 +40,22 @@ cat ${since}/*; run show`);
     expect(said).toBe(`later\nset aside: ${since} (from data)`);
   });
 
+  test('archives the listed files of an export, names those that it lacks, and keeps nothing of a truncated one', async () => {
+    const said =
+      await inSandbox(`fill; echo image >data/other; tar -C data -cf export.tar -- -b hard link other sub
+save() { { printf '%s\\n' /-b /hard /link /sub /sub/line /gone ''; cat; } | python3 -c "$PROGRAM" save-files --root=/ --state="$PWD/state" --name=web "$@"; }
+head -c 514 export.tar | (save --attempt=1) 2>/dev/null || find state -type f
+save --attempt=2 <export.tar; tar -tf state/aside-2/*.tar 2>/dev/null`);
+    expect(said.split('\n')).toEqual([
+      '/gone',
+      '-b',
+      'hard',
+      'link',
+      'sub/',
+      expect.stringMatching(/^sub.line/),
+    ]);
+  });
+
   test('keeps an original whose copy differs', async () => {
     const said = await inSandbox(`${ON_OTHER_DISK}; echo abc >data/a
 patched 'writer.write(chunk)' 'writer.write(chunk.upper())' clear --attempt=1 2>/dev/null || cat data/a`);

@@ -21,6 +21,7 @@ import {
   outputInFull,
   printOutcome,
   printPlan,
+  printSkipped,
   showInFull,
 } from '../../terminal/restore-view.ts';
 import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
@@ -85,6 +86,10 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
         withProgress((doing: string) => console.error(`${name}:   ${doing}`), work),
       ),
     show: printPlan,
+    onSkipped(name, finished) {
+      printSkipped(name, finished, reports);
+      if (EXITS[finished.result] !== 0) process.exitCode = EXITS[finished.result];
+    },
     onRollback: (script) => console.log(`rollback script: ${script}`),
     async ask(plans) {
       if (plans.length > 1) console.log(`Order: ${plans.map(({ job }) => job.name).join(', ')}`);

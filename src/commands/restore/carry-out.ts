@@ -25,10 +25,12 @@ import { realProjects } from './deploy/projects.ts';
 import type { RealDeployment } from './deploy/real-deployment.ts';
 import { realStacks } from './deploy/stacks.ts';
 import { Helper } from './machine/helper.ts';
+import { markFinished } from './machine/progress.ts';
 import { RealSwarm } from './machine/real-swarm.ts';
 import { newRecord } from './machine/record.ts';
 import { listLeftToDo } from './outcome/left-to-do.ts';
 import { isFinished, judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
+import { holdingSidecars } from './plan/job.ts';
 import { judgePlaces } from './plan/obstacles-targets.ts';
 import { judgeUse } from './plan/obstacles-containers.ts';
 import { providedNetworks } from './plan/networks.ts';
@@ -37,6 +39,7 @@ import type { Plan } from './plan/plan.ts';
 import { requireNoStop } from './plan/row.ts';
 import { narrow } from './plan/scope.ts';
 import { type SeenMachine, takeSurvey } from './plan/survey.ts';
+import { judgeTestValues } from './plan/test-values.ts';
 import { describeAside, writeRollback } from './rollback/rollback.ts';
 
 const DEPLOYMENTS = { project: realProjects, stack: realStacks };
@@ -57,9 +60,11 @@ interface Begun {
   rollback?: string | undefined;
 }
 
-/** Until it is disposed of, the machines know the restore as unfinished. */
+/** Its helpers run until it is disposed of. */
 export interface CarriedOut extends AsyncDisposable {
   readonly outcome: Outcome;
+  /** Records a finished restore as such. Until then, the next run is another attempt. */
+  readonly conclude: () => Promise<void>;
 }
 
 /** @throws DrillError `refused` and `busy`, before it has touched data */
@@ -82,7 +87,13 @@ export async function carryOut(plan: Plan, options: Options): Promise<CarriedOut
   );
   const aside = await asCleanUp(() => describeAside(plan, helpers, begun.rollback));
   const outcome = { ...ended, rollback: begun.rollback, leftToDo: [...ended.leftToDo, ...aside] };
-  return { outcome, [Symbol.asyncDispose]: () => asCleanUp(() => conclude(helpers, outcome)) };
+  return {
+    outcome,
+    conclude: () => asCleanUp(() => conclude(helpers, outcome)),
+    async [Symbol.asyncDispose]() {
+      await asCleanUp(() => Promise.allSettled(helpers.map((helper) => helper.stop())));
+    },
+  };
 }
 
 const asCleanUp = <T>(work: () => Promise<T>): Promise<T> =>
@@ -92,7 +103,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   const { job } = agreed;
   const { helpers } = begun;
   const limit = patientLimit(job.drill.rto);
-  const [images] = await Promise.all([
+  const [images, ...missingImages] = await Promise.all([
     step('get the tools', () => bringTools(agreed)),
     ...agreed.machines.map((one) => bringImages(job, one)),
   ]);
@@ -153,10 +164,10 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     data: { ...data, differences: [] },
     seconds: monotonic() - began,
   };
-  const aboutManifests: string[] = [];
+  const aboutChecks: string[] = [];
   const checks = await startAndCheck(job, filled, {
     limit,
-    onRemark: (remark) => void aboutManifests.push(remark),
+    onRemark: (remark) => void aboutChecks.push(remark),
   });
   await deployment.settle();
   const verdict = judgeChecks(whole, checks);
@@ -165,13 +176,13 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     ...verdict,
     remarks: [
       ...differences,
-      ...aboutManifests,
+      ...aboutChecks,
       ...notRestarted.flat(),
       ...pending
         .flat()
         .map((source) => `${source} is still incomplete after an earlier attempt: restore it, too`),
     ],
-    leftToDo: await listLeftToDo(whole, verdict.result, helpers.flatMap(ranBefore)),
+    leftToDo: await listLeftToDo(whole, verdict.result, { ran: helpers.flatMap(ranBefore), missingImages }),
   };
 }
 
@@ -217,6 +228,7 @@ async function lookAgain(plan: Plan): Promise<Plan> {
     for (const place of seen.places) if (place.isShare) await createVolume(seen.machine, place);
   const survey = await takeSurvey(job, places, placement);
   const rows = [
+    ...(await judgeTestValues(job, placement.machines[0])),
     ...(await judgeUse(job, survey, placement)),
     ...survey.machines.flatMap((seen) => judgePlaces(job, seen)),
   ];
@@ -234,7 +246,7 @@ function openSession(
   const asInDrill = {
     // A new container needs the added volumes of the other targets, too.
     ...sessionOn(whole.job, { swarm, found: job.found }),
-    leftOut: job.leftOut,
+    leftOut: holdingSidecars(job).leftOut,
     nodes: { ...job.nodes, homes: homesOf(placement) },
   };
   const deployment = DEPLOYMENTS[orchestratorOf(job).unit](plan, asInDrill);
@@ -246,14 +258,12 @@ async function conclude(helpers: readonly Helper[], outcome: Outcome): Promise<v
   const isDone = isFinished(outcome) && helpers.every(({ record }) => record.pending.length === 0);
   await Promise.allSettled(
     helpers.map(async (helper) => {
-      try {
-        helper.machine.images.areNeeded = !isDone;
-        if (!isDone) return;
-        await releaseClaims(helper);
-        await helper.write({ ...newRecord(), stage: 'done', filled: helper.record.filled });
-      } finally {
-        await helper.stop();
-      }
+      helper.machine.images.areNeeded = !isDone;
+      if (!isDone) return;
+      await releaseClaims(helper);
+      await helper.write({ ...newRecord(), stage: 'done', filled: helper.record.filled });
+      if (!outcome.plan.job.only)
+        await markFinished(helper, outcome.result === 'restored' ? 'restored' : 'unproven');
     }),
   );
 }

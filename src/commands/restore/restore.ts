@@ -4,11 +4,13 @@ import type { ReadDrill } from '../../drill-kinds/real-restore.ts';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { DrillError, hintOf, reasonOf, usage } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
-import { carryOut } from './carry-out.ts';
+import { type CarriedOut, carryOut } from './carry-out.ts';
 import { planState, restoreState, type WithManager } from './change/swarm-state.ts';
 import { findDeployOptions } from './deploy/users-docker.ts';
 import { type Machine, openMachine } from './machine/machine.ts';
 import { requireAlone } from './machine/helper.ts';
+import { type Finished, markPending, readFinished } from './machine/progress.ts';
+import { isStillRestored } from './plan/finished.ts';
 import { findProviders, inDependencyOrder } from './plan/projects.ts';
 import { isFinished, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { findJob, type Job, type JobOptions, requireRestorable } from './plan/job.ts';
@@ -32,7 +34,8 @@ export interface RestoreRequest extends JobOptions {
   /** Returns false if only the plans are wanted. */
   readonly ask: (plans: readonly Plan[]) => Promise<boolean>;
   readonly onRollback: (script: string) => void;
-  /** Is awaited before the machines forget the restore: if it is killed now, the next one prints the rollback. */
+  /** Gets each drill that an interrupted run of the same command has finished. */
+  readonly onSkipped: (name: string, finished: Finished) => void;
   readonly tell: (outcome: Outcome) => Promise<void>;
 }
 
@@ -52,7 +55,8 @@ interface Planned extends Project {
 }
 
 /**
- * 1. Finds the backup of each project as a drill does, looks at the machines, shows all plans, and asks.
+ * 1. Finds the backup of each project as a drill does, looks at the machines, shows all plans, and asks. It skips the projects that an
+ *    interrupted run of the same command has finished.
  * 2. Restores the projects in dependency order, until one does not finish.
  * @throws DrillError if it has changed nothing
  */
@@ -66,41 +70,79 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
       '--node does not apply to a Compose project, which runs on one machine',
       'Remove --node. The project is restored to the machine that --engine selects.',
     );
-  // The projects count as unfinished until the end: after a kill, the same command can run again.
   await using opened = new AsyncDisposableStack();
+  const command = { subjects: drills.map(subjectOf), at: request.at };
+  const isSeveral = drills.length > 1;
   const restoredInThisRun: Job['restoredInThisRun'] = new Map();
+  const finishedBefore: string[] = [];
   const projects: Planned[] = [];
+  let recorded: ReadonlyMap<string, Finished> | undefined;
   for (const read of drills)
     await follow(read.name, async () => {
       const { machines, silent } = await openMachines(request, read, opened);
+      const [first] = machines;
+      if (isSeveral) recorded ??= await readFinished(first, command);
+      const finished = recorded?.get(first.subject);
+      if (finished && (await isStillRestored(first, read))) {
+        finishedBefore.push(first.subject);
+        return request.onSkipped(read.name, finished);
+      }
       const found = await step('inspect the backup', () => findJob(read.name, read, request));
       const providers = await findProviders(
-        machines[0],
+        first,
         read.stacks,
         drills.flatMap(({ stacks }) => stacks),
       );
-      projects.push(
-        await showPlan(request, { job: { ...found, providers, restoredInThisRun }, machines, silent }),
-      );
+      const job = { ...found, providers, restoredInThisRun, finishedBefore: [...finishedBefore] };
+      projects.push(await showPlan(request, { job, machines, silent }));
     });
   const plans = projects.map(({ plan }) => plan);
   requireNoStop([...projects.flatMap(rowsOf), ...judgeOverlaps(plans)], 'Nothing was changed.');
-  if (!(await request.ask(plans))) return;
+  const [next] = projects;
+  if (!next || !(await request.ask(plans))) return;
 
-  for (const [index, project] of projects.entries()) {
-    const [name = '', ...later] = drills.slice(index).map((one) => one.name);
-    const job = { ...project.job, remaining: index === 0 ? undefined : [name, ...later] };
-    const outcome = await follow(name, () =>
-      restoreProject(request, { ...project, job, plan: { ...project.plan, job } }, opened),
+  if (isSeveral)
+    await follow(next.job.name, () =>
+      markPending(
+        next.machines[0],
+        command,
+        projects.map(({ job }) => subjectOf(job)),
+      ),
     );
-    const skipped =
-      isFinished(outcome) || later.length === 0
-        ? []
-        : [`the restore of ${later.join(', ')} has not started yet`];
-    await request.tell({ ...outcome, remarks: [...outcome.remarks, ...skipped] });
-    if (!isFinished(outcome)) return;
+  for (const [index, project] of projects.entries()) {
+    const job = { ...project.job, finishedBefore: [...finishedBefore] };
+    const later = projects.slice(index + 1).map((one) => one.job.name);
+    await using ended = await follow(job.name, () =>
+      restoreProject(request, { ...project, job, plan: { ...project.plan, job } }, { isFirst: index === 0 }),
+    );
+    await announce(request, ended, later);
+    if (!isFinished(ended.outcome)) return;
+    finishedBefore.push(subjectOf(job));
   }
 }
+
+/** @param later the drills that the command has yet to restore */
+async function announce(
+  { tell }: RestoreRequest,
+  { outcome, conclude }: CarriedOut,
+  later: readonly string[],
+): Promise<void> {
+  // Once a person has read that a project is restored, the same command must skip it.
+  if (later.length > 0) await conclude();
+  const skipped =
+    isFinished(outcome) || later.length === 0
+      ? []
+      : [`the restore of ${later.join(', ')} has not started yet`];
+  await tell({ ...outcome, remarks: [...outcome.remarks, ...skipped] });
+  // After a kill at the very end, the same command must still work, and print the rollback.
+  if (later.length === 0) await conclude();
+}
+
+const subjectOf = ({ stacks }: ReadDrill): string =>
+  stacks
+    .map(({ name }) => name)
+    .sort()
+    .join('.');
 
 const rowsOf = ({ plan }: Planned): Row[] => plan.sections.flatMap(({ rows }) => rows);
 
@@ -115,38 +157,44 @@ async function showPlan({ reports, withManager, show }: RestoreRequest, project:
 }
 
 /** Restores the state of a swarm first, with its services held back, and plans again: only then are its nodes known. */
-async function restoreProject(request: RestoreRequest, agreed: Planned, opened: Opened): Promise<Outcome> {
+async function restoreProject(
+  request: RestoreRequest,
+  agreed: Planned,
+  { isFirst }: { readonly isFirst: boolean },
+): Promise<CarriedOut> {
   const { job, machines, needsState } = agreed;
   let { plan } = agreed;
   try {
     if (needsState && job.found.swarm) {
       // An earlier project of this command may have restored it.
-      if (!job.remaining || (await planState(machines[0], job.found.swarm, request.withManager)))
+      if (isFirst || (await planState(machines[0], job.found.swarm, request.withManager)))
         await restoreState(job, machines[0], job.found.swarm, request.withManager);
       const planned = await showPlan(request, agreed);
       ({ plan } = planned);
       requireNoStop(rowsOf(planned), 'The swarm state is restored, but its services are not started yet.');
       if (plan.placement.homeless.length === 0) await request.ask([plan]);
     }
-    if (plan.placement.homeless.length > 0) return waitForNodes(plan);
-    return opened.use(await carryOut(plan, request)).outcome;
+    if (plan.placement.homeless.length > 0) return withoutHelpers(waitForNodes(plan));
+    return await carryOut(plan, request);
   } catch (error) {
     // The exit code of a refusal promises that nothing has changed.
-    if (!needsState && !job.remaining) throw error;
-    return stoppedBy(plan, error);
+    if (!needsState && isFirst) throw error;
+    return withoutHelpers(stoppedBy(plan, error));
   }
 }
+
+const withoutHelpers = (outcome: Outcome): CarriedOut => ({
+  outcome,
+  conclude: async () => {},
+  [Symbol.asyncDispose]: async () => {},
+});
 
 /** A node that does not answer is left for a second run. */
 async function openMachines({ engine, nodes, isDryRun }: RestoreRequest, read: ReadDrill, opened: Opened) {
   const { hasNodes } = orchestratorOf(read);
   if (hasNodes) await findDeployOptions();
-  const subject = read.stacks
-    .map(({ name }) => name)
-    .sort()
-    .join('.');
   const open = async (address: string | undefined): Promise<Machine> => {
-    const machine = opened.use(await openMachine(address, subject));
+    const machine = opened.use(await openMachine(address, subjectOf(read)));
     // The restore that follows a dry run needs the same image, and removes it.
     if (!isDryRun) opened.defer(() => removeImages(machine).catch(() => undefined));
     return machine;

@@ -300,9 +300,21 @@ export function requireNames({
   // The runbook decides what there is.
   if (!namesStacks(drill)) return;
   if (drill.tests) findTestService(drill.tests, { stacks, leftOut });
+  listAskedServices({ drill, stacks, leftOut, targets });
+}
+
+/** Returns the full names of the services that the expectations query. @throws DrillError `usage` for a name that no stack has */
+export function listAskedServices({
+  drill,
+  stacks,
+  leftOut,
+  targets,
+}: Pick<Needs, 'drill' | 'stacks' | 'leftOut' | 'targets'>): string[] {
   // Only names are looked up: there is no swarm yet.
-  const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) };
-  for (const one of drill.expect) toQuestion(one, session as unknown as Session, { backupAt: new Date() });
+  const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) } as unknown as Session;
+  return drill.expect.flatMap(
+    (one) => toQuestion(one, session, { backupAt: new Date() }).services[0]?.fullName ?? [],
+  );
 }
 
 /** @throws DrillError `too-old`, a finding */

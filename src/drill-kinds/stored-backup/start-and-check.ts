@@ -17,7 +17,7 @@ import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 interface Options {
   /** How long the services may take to start. */
   readonly limit: Seconds;
-  /** Gets each reason why a manifest is not used. */
+  /** Gets each reason why a manifest or an expectation is not used. */
   readonly onRemark: (remark: string) => void;
 }
 
@@ -33,11 +33,20 @@ export async function startAndCheck(
   const { session, found, isPartial } = filled;
   // A command may write.
   const drill = { ...read.drill, expect: read.drill.expect.filter((one) => !('command' in one)) };
-  const questions = questionsOf(
+  const selected = questionsOf(
     { ...read, drill },
     { ...session, leftOut: read.leftOut },
     found.stored,
   ).filter((question) => !isPartial || isAboutRestored(question, filled));
+  // A backup sidecar waits, although the drill runs it. The first service is the one that is queried, and the others share its network.
+  const waits = ({ fullName }: Question['services'][number]): boolean => session.leftOut.has(fullName);
+  const questions = selected.flatMap(({ services, ...question }): Question[] => {
+    const [queried] = services;
+    if (!queried || !waits(queried))
+      return [{ ...question, services: services.filter((one) => !waits(one)) }];
+    onRemark(`not checked, because the service ${queried.name} waits: ${question.claim}`);
+    return [];
+  });
   const releasedAt = monotonic();
   await startOthers(session, limit);
   const started = newRestored(filled);

@@ -30,14 +30,6 @@ export const listExternalValues = (stacks: readonly StackFacts[]): Pick<ReadValu
     externalOf(stacks.flatMap((stack) => stack[`${kind}s`])).map((name) => ({ kind, name })),
   );
 
-/** Names the secrets and configs whose values are written in the drill file: `secret db_password`. */
-export const listLiterals = (drill: Pick<BackupDrill, 'secrets' | 'configs'>): string[] =>
-  (['secret', 'config'] as const).flatMap((kind) =>
-    Object.entries(drill[`${kind}s`] ?? {}).flatMap(([name, source]) =>
-      'value' in source ? `${kind} ${name}` : [],
-    ),
-  );
-
 /**
  * Reads the value of each external secret and config.
  * @param drill with `base`, the directory of the drill file

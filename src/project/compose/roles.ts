@@ -21,11 +21,18 @@ export function backupReason(
   const [, tool] = (!run.includes('archive_command') && TOOLS.exec(run)) || [];
   if (tool) return `runs ${tool}`;
   if (BACKUP_IMAGES.test(shortNameOf(image))) return `its image is ${shortNameOf(image)}`;
-  const variable = Object.keys(environment).find((one) => VARIABLES.test(one));
+  const [variable] = backupVariablesOf({ environment });
   if (variable) return `has ${variable}`;
   const isNamed = /(?:^|[-_.])(?:backups?|dumps?)(?:[-_.]|$)/i.test(name);
   return isNamed && (kindOfImage(image) === undefined || run.trim()) ? 'its name says so' : undefined;
 }
+
+export const backupVariablesOf = ({ environment }: Pick<ServiceFacts, 'environment'>): string[] =>
+  Object.keys(environment).filter((one) => VARIABLES.test(one));
+
+/** Whether nothing but a variable suggests that the service makes backups. */
+export const isSidecarByVariable = (service: ServiceFacts): boolean =>
+  service.backsUp !== undefined && !backupReason(service.name, { ...service, environment: {} });
 
 /**
  * A shared env file gives RESTIC_REPOSITORY to every service. A drill of the backup job does not compare the volumes of a sidecar, so there a
@@ -34,9 +41,9 @@ export function backupReason(
 export function withoutSidecarsByVariable(stack: StackFacts): StackFacts {
   const kinds = stack.services.flatMap(({ image }) => kindOfImage(image) ?? []);
   const services = stack.services.map((service) =>
-    service.backsUp === undefined || backupReason(service.name, { ...service, environment: {} })
-      ? service
-      : { ...service, backsUp: undefined, database: kindOfService(service, kinds) },
+    isSidecarByVariable(service)
+      ? { ...service, backsUp: undefined, database: kindOfService(service, kinds) }
+      : service,
   );
   return { ...stack, services };
 }

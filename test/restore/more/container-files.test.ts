@@ -14,7 +14,7 @@ import {
 } from '../support/small-project.ts';
 
 const RESTORE = 'swarm-drill restore shop --yes --set-aside';
-const CONTENT = '/var/lib/containerd/io.containerd.content.v1.content';
+const STATE = '/var/lib/docker/swarm-drill/shop';
 const ID = "docker inspect --format '{{.Id}}' shop-web-1";
 
 describe("a container's own files", needs('root'), () => {
@@ -23,14 +23,16 @@ describe("a container's own files", needs('root'), () => {
   const sh = (script: string): Promise<Ended> => machine.root.sh(`cd /srv/shop; ${script}`);
   const ok = (script: string): Promise<string> => machine.root.ok(`cd /srv/shop; ${script}`);
   const inWeb = (script: string): Promise<string> => ok(`docker exec shop-web-1 sh -ec "${script}"`);
-  const imageIn = (said: string): string => /swarm-drill-aside:shop[-_]web\S+/.exec(said)?.[0] ?? 'none';
-  const readSaved = (said: string): Promise<string> =>
-    ok(`docker run --rm --pull never ${imageIn(said)} cat /opt/notes`);
+  const archivesIn = (said: string): string[] => said.match(/\S+\/shop[-_]web\S+\.tar/g) ?? [];
+  const readNotes = (archives: readonly string[]): Promise<string> =>
+    ok(`for archive in ${archives.join(' ')}; do tar -xOf $archive opt/notes; done | sort`);
+  const readSaved = (said: string): Promise<string> => readNotes(archivesIn(said).slice(-1));
 
-  /** Runs the script while the disk with the images has no space for another layer. */
+  /** Runs the script while the disk has space for the record, but not for the files of the container. */
   const onFullDisk = (script: string): Promise<Ended> =>
-    sh(`mkdir -p ${CONTENT}/ingest; mount -t tmpfs -o size=64k tmpfs ${CONTENT}/ingest
-trap 'umount --lazy ${CONTENT}/ingest' EXIT; ${script}`);
+    sh(`mkdir -p ${STATE}; rm -rf ${STATE}/python /tmp/state; cp -a ${STATE} /tmp/state
+mount -t tmpfs -o size=$(($(du -sk /tmp/state | cut -f1) + 512))k tmpfs ${STATE}; cp -aT /tmp/state ${STATE}
+trap 'umount --lazy ${STATE}' EXIT; ${script}`);
 
   beforeAll(async () => {
     hoster = await Hoster.open();
@@ -49,21 +51,21 @@ trap 'umount --lazy ${CONTENT}/ingest' EXIT; ${script}`);
   });
 
   test('are saved by a restore and by its rollback after the image was rebuilt', async () => {
-    await inWeb(`rm /version; touch /opt/caf$(printf '\\351') /opt/${'long'.repeat(40)}
+    await inWeb(`rm /version; touch /opt/.wh.draft /opt/caf$(printf '\\351') /opt/${'long'.repeat(40)}
 python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])' /opt/socket`);
     const said = await ok(`${REBUILD}; ${RESTORE}`);
     expect(await readSaved(said)).toBe('precious');
-    expect(said).toMatch(/their images no longer exist.*: shop-web-1/);
+    expect(await ok(`tar -tf ${archivesIn(said)[0]} | grep -c -e caf -e long -e .wh.draft`)).toBe('3');
 
     await inWeb('echo later >/opt/notes');
     const rolledBack = await ok(`${REBUILD}; ${commandsAfter(said, 'old state back')}`);
     expect(await readSaved(rolledBack)).toBe('later');
-    expect(rolledBack).toContain(imageIn(said));
+    expect(rolledBack).toContain(archivesIn(said)[0]);
     expect(await inWeb('ls /media')).toBe('mine');
   });
 
   test('are saved separately for replicas whose long names differ only at the end', async () => {
-    const service = 'web'.padEnd(100, '-long');
+    const service = 'web'.padEnd(240, '-long');
     await layOut(machine, {
       'compose.yml': {
         services: { web: webWith('uploads:/media'), [service]: { ...webWith(), scale: 2 } },
@@ -73,20 +75,14 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     });
     const write = (text: string): Promise<string> =>
       ok(`for n in 1 2; do docker exec shop-${service}-$n sh -c "echo ${text} $n >/opt/notes"; done`);
-    const read = (images: RegExpMatchArray | null): Promise<string> =>
-      ok(
-        `for image in ${images?.join(' ')}; do docker run --rm --pull never $image cat /opt/notes; done | sort`,
-      );
     await ok('docker compose up --detach');
     await write('precious');
     const said = await ok(RESTORE);
-    expect(await read(said.match(/swarm-drill-aside:shop-web-long\S+/g))).toBe('precious 1\nprecious 2');
+    expect(await readNotes(archivesIn(said))).toBe('precious 1\nprecious 2');
 
     await write('later');
     const rolledBack = await ok(commandsAfter(said, 'old state back'));
-    expect(await read(rolledBack.match(/swarm-drill-aside:shop-web-long\S+-rollback/g))).toBe(
-      'later 1\nlater 2',
-    );
+    expect(await readNotes(archivesIn(rolledBack).slice(-2))).toBe('later 1\nlater 2');
   });
 
   test.for([
@@ -97,22 +93,9 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     const { exitCode, said } = await onFullDisk(RESTORE);
     expect(exitCode, said).toBe(2);
     expect(said).toMatch(/disk is full: could not save the files that container shop-web-1 wrote/);
-    expect(said).toContain('do not prune containers');
-    expect(await ok(`${ID}; docker images --quiet swarm-drill-aside`)).toBe(id);
-    await ok('docker start shop-web-1');
+    expect(await ok(`docker container prune --force >/dev/null; ${ID}`)).toBe(id);
     expect(await inWeb('cat /opt/notes /media/mine')).toBe('precious\nmine');
     expect(await readSaved(await ok(RESTORE))).toBe('precious');
-  });
-
-  test('stay in the container if the saved image lacks one of them', async () => {
-    // An import takes this name for the mark of a deleted file.
-    await inWeb('echo draft >/opt/.wh.draft');
-    const id = await ok(`${REBUILD} >/dev/null; ${ID}`);
-    const { exitCode, said } = await sh(RESTORE);
-    expect(exitCode, said).toBe(2);
-    expect(said).toMatch(/container shop-web-1 wrote outside its mounts: its export lacks 1 file/);
-    expect(await ok(`${ID}; docker images --quiet swarm-drill-aside`)).toBe(id);
-    await ok(`${/`(docker rm .*)`/.exec(said)?.[1]}; ${RESTORE}`);
   });
 
   test('stay in the container if a rollback cannot save them', async () => {

@@ -225,8 +225,9 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
         `swarm-drill restore --all --yes >/tmp/said 2>&1 & until grep -qs ^report: /tmp/said; do kill -0 $!; sleep 0.1; done; kill -KILL $!`,
       );
       const said = await restored('--all');
-      expect(said).toContain('Order: traefik, shop');
-      expect(said.match(/^Restored: /gm)).toHaveLength(2);
+      expect(await ok('cat /tmp/said')).toContain('Order: traefik, shop');
+      expect(said).toContain('skipped traefik: restored');
+      expect(said.match(/^Restored: /gm)).toHaveLength(1);
       expect(await running()).toBe('shop-web-1 traefik-web-1');
     });
   });

@@ -70,8 +70,7 @@ describe('a restore onto data', needs('root', 'restic'), () => {
     });
     await ok('cp /mnt/backup/shop.sql /srv/backup');
     const said = await restored('--set-aside');
-    const [layer] = /swarm-drill-aside:shop-web-1\S+/.exec(said) ?? [];
-    expect(await ok(`docker run --rm ${layer} cat /opt/mine`)).toBe('layer');
+    expect(await ok(`tar -xOf ${/\S+shop-web-1\.tar/.exec(said)?.[0]} opt/mine`)).toBe('layer');
     expect(await ok('cat reports/restores/rollback-*')).not.toContain(DB.environment.POSTGRES_PASSWORD);
 
     await sql(machine.root, "create table later as select 'row-since' a; checkpoint");
@@ -83,9 +82,9 @@ describe('a restore onto data', needs('root', 'restic'), () => {
     expect(await ok('cat uploads/*')).toBe('first');
     const aside = [...rolledBack.matchAll(/^set aside: (\/\S+)/gm)].map(([, path]) => path).join(' ');
     await ok(`grep -rq row-since ${aside}; grep -rq file-since ${aside}`);
-    expect(
-      await ok(`docker run --rm ${/swarm-drill-aside:shop-web-1\S+/.exec(rolledBack)?.[0]} cat /opt/later`),
-    ).toBe('since');
+    expect(await ok(`tar -xOf ${/\S+-rollback\/shop-web-1\.tar/.exec(rolledBack)?.[0]} opt/later`)).toBe(
+      'since',
+    );
 
     await sql(machine.root, 'insert into orders values (778)');
     for (const attempt of ['', '2'])

@@ -14,7 +14,7 @@ import {
   VOLUMES,
   WEB_SOURCE,
 } from '../support/small-project.ts';
-import { findInContainers, findInImages, writeInContainer } from './container-files.ts';
+import { findInContainers, writeInContainer } from './container-files.ts';
 
 const LIVE = {
   './data/uploads': '/srv/shop/data/uploads',
@@ -88,10 +88,9 @@ async function expectNothingLost(model: Model, machine: NewMachine, isTold: bool
   const found = [
     ...(await findWrites(machine, ['/under', '/srv/disk', VOLUMES, '/var/lib/docker/swarm-drill'])),
     ...(await findInContainers(machine)),
-    ...(await findInImages(machine)),
   ];
   const isKnown = (file: string): boolean => {
-    const [aside] = /^swarm-drill-aside:.+|[^/]+\.aside-[^/]+|aside-[^/]+\/[^/]+/.exec(file) ?? [];
+    const [aside] = /[^/]+\.aside-[^/]+|aside-[^/]+\/[^/]+/.exec(file) ?? [];
     const isOwners = [...Object.values(LIVE), '/srv/disk', '/srv/moved', 'container'].some((one) =>
       file.startsWith(`${one}/`),
     );

@@ -16,12 +16,3 @@ async function find({ root }: NewMachine, script: string): Promise<[string, stri
 /** Returns each write with `container/<name>`. */
 export const findInContainers = (machine: NewMachine): Promise<[string, string][]> =>
   find(machine, 'for name in shop-web-1 shop-db-1; do read_writes $name container/$name; done');
-
-/** Returns each write with the name of the image that has it. */
-export const findInImages = (machine: NewMachine): Promise<[string, string][]> =>
-  find(
-    machine,
-    `for image in $(docker images --format '{{.Repository}}:{{.Tag}}' swarm-drill-aside); do
-  id=$(docker create --pull never $image true); read_writes $id $image; docker rm --volumes $id
-done`,
-  );

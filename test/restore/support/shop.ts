@@ -46,7 +46,7 @@ export const SERVICES = {
 
 export const DRILL = {
   compose: '../compose.yml',
-  env: { DB_PASSWORD },
+  env: '../production.env',
   from: { restic: '/mnt/restic', env: '../backup.env' },
   images: '/mnt/shop.tar',
   'leave-out': { backup: 'it writes to the store' },
@@ -91,6 +91,7 @@ export async function writeShop(hoster: Hoster, bytesOfPicture = 10_000): Promis
     'seen/.keep': '',
     'shop/compose.yml': { services: SERVICES, volumes: { db: {}, uploads: {} } },
     'shop/web.conf': 'of the project',
+    'shop/production.env': `DB_PASSWORD=${DB_PASSWORD}\n`,
     'shop/backup.env': `RESTIC_PASSWORD=${STORE_PASSWORD}\n`,
     'shop/drills/shop.drill.yml': DRILL,
   });
@@ -108,7 +109,6 @@ export const UPLOADS = '/var/lib/docker/volumes/shop_uploads/_data';
 export const startOver = ({ root }: NewMachine): Promise<string> =>
   root.ok(`docker ps -aq | xargs -r docker rm --force --volumes >/dev/null
 docker volume ls -q | xargs -r docker volume rm >/dev/null; docker network prune --force >/dev/null
-docker images -q swarm-drill-aside | xargs -r docker rmi --force >/dev/null
 rm -rf /var/lib/docker/swarm-drill /srv/shop /srv/shop.aside-* /mnt/seen/*; cp -r /mnt/shop /srv/shop; chown -R ann: /srv/shop`);
 
 export const sql = (shell: Shell, query: string): Promise<string> =>

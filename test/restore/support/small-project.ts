@@ -64,7 +64,6 @@ export async function layOut({ root }: NewMachine, files: Record<string, string 
   );
   await root.ok(`while [ -n "$(docker ps -aq)" ]; do docker ps -aq | xargs -r docker rm --force --volumes >/dev/null || true; done
 docker volume ls -q | xargs -r docker volume rm >/dev/null; docker network prune --force >/dev/null
-docker images --format '{{.Repository}}:{{.Tag}}' swarm-drill-aside | xargs -r docker rmi --force >/dev/null
 awk '$2 ~ "^/srv/" { print $2 }' /proc/mounts | tac | xargs -r umount --lazy
 rm -rf /var/lib/docker/swarm-drill /srv/*; cp -r /mnt/backup /srv; mkdir /srv/shop; cd /srv/shop
 ${writes.join('\n')}`);

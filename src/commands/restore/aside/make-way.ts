@@ -1,6 +1,6 @@
 // Makes the restore targets as empty as those of a drill, by setting aside whatever they contain.
 import { ignoreNotFound, ignoreRemoved, isConflict } from '../../../lab/engine/errors.ts';
-import { isOfSwarm } from '../../../pipeline/deploy/containers.ts';
+import { isAlive, isOfSwarm } from '../../../pipeline/deploy/containers.ts';
 import { labFailure } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import { serviceOf } from '../../../lab/swarm/service/containers.ts';
@@ -11,6 +11,7 @@ import { createFor } from '../machine/run-script.ts';
 import { judgeImmovable } from '../plan/obstacles-targets.ts';
 import { describePlace } from '../plan/places.ts';
 import type { Plan } from '../plan/plan.ts';
+import { startedServices } from '../plan/services.ts';
 import { hasUserData, isDefined, type SeenMachine, type SeenPlace, takeSurvey } from '../plan/survey.ts';
 import { containersToStop, stopContainers } from './containers.ts';
 import { saveLayers } from './layers.ts';
@@ -52,6 +53,15 @@ const attemptOf = ({ record }: Helper): Attempt => record.attempts.at(-1) as Att
 const replacedIn = ({ job, survey }: Plan, { containers }: SeenMachine): SeenMachine['containers'] =>
   containers.filter((one) => isDefined(one, job) && survey.scope.replaced.has(serviceOf(one)));
 
+/** Returns the containers that the restore removes, and those that it stops for good, which a prune then removes. */
+function containersToSave(plan: Plan, seen: SeenMachine): SeenMachine['containers'] {
+  const replaced = replacedIn(plan, seen);
+  const started = startedServices(plan.job).map(({ fullName }) => fullName);
+  return seen.containers.filter(
+    (one) => replaced.includes(one) || (isAlive(one) && !started.includes(serviceOf(one))),
+  );
+}
+
 /** The tasks of a stack end later, with their services. */
 async function stopAndSave(plan: Plan, helper: Helper, seen: SeenMachine): Promise<void> {
   const { machine, containers } = seen;
@@ -61,7 +71,12 @@ async function stopAndSave(plan: Plan, helper: Helper, seen: SeenMachine): Promi
     machine,
     containersToStop(seen).filter((one) => !isOfSwarm(one)),
   );
-  await saveLayers(machine, attempt.id, replacedIn(plan, seen));
+  await saveLayers(helper, attempt.id, containersToSave(plan, seen)).catch(async (error: unknown) => {
+    // No data has moved yet. A prune that frees the disk would delete stopped containers.
+    const stopped = containersToStop(seen).filter((one) => !isOfSwarm(one) && isAlive(one));
+    await Promise.allSettled(stopped.map(({ Id }) => machine.engine.containers.start(Id)));
+    throw error;
+  });
   if (!containers.some(isOfSwarm)) return;
   // Swarm removes the anonymous volumes of a task, unless another container mounts them.
   for (const volume of attempt.containers.flatMap(({ unnamed }) => Object.values(unnamed)))

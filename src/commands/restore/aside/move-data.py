@@ -14,9 +14,11 @@ import re
 import shutil
 import stat
 import sys
+import tarfile
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
-from os.path import basename, dirname, join, realpath
+from itertools import takewhile
+from os.path import basename, dirname, join, normpath, realpath
 
 NETWORK = re.compile(r"nfs|cifs|smb|ceph|fuse|gfs|ocfs|lustre|afs|gpfs")
 TOKEN = "user.swarm-drill."
@@ -359,6 +361,49 @@ def adopt(machine: Machine, args: argparse.Namespace) -> None:
         machine.save(Move(args.attempt, args.name, "", "", [], os.path.isfile(args.path), args.path, ""), "moved")
 
 
+def key_of(path: str) -> str:
+    """Docker's list of changes has a line for each path, and replaces the bytes that are not UTF-8."""
+    return re.sub("[\ufffd\udc80-\udcff]+", "?", path.split("\n")[0])
+
+
+def copy_listed(export: tarfile.TarFile, archive: tarfile.TarFile, listed: set[str]) -> set[str]:
+    copied = set()
+    for member in export:
+        if (key := key_of(normpath(join("/", member.name)))) in listed:
+            archive.addfile(member, export.extractfile(member) if member.isreg() else None)
+            copied.add(key)
+    return copied
+
+
+def save_files(machine: Machine, args: argparse.Namespace) -> None:
+    """Reads a list of paths, an empty line and a container's export. Archives those paths, and prints the ones that the export lacks."""
+    paths = [os.fsdecode(line[:-1]) for line in takewhile(bytes.strip, sys.stdin.buffer)]
+    # A file name has at most 255 bytes, and the names of replicas differ only at the end.
+    name = args.name if len(args.name) <= 200 else f"{args.name[:100]}-{args.name[-100:]}"
+    move = Move(args.attempt, f"container {args.name}", "", "", [], False, "", "")
+    move.to = join(machine.state, f"aside-{args.attempt}", f"{name}.tar")
+    while lexists(move.to):
+        move.attempt += "_"
+        move.to += "_"
+    partial = move.to + COPYING
+    os.makedirs(dirname(partial), 0o700, exist_ok=True)
+    try:
+        with tarfile.open(fileobj=sys.stdin.buffer, mode="r|", bufsize=1 << 16) as export, tarfile.open(partial, "w") as archive:
+            copied = copy_listed(export, archive, set(map(key_of, paths)))
+        sync(partial)
+        machine.save(move, "moved")
+        os.rename(partial, move.to)
+        sync(dirname(move.to))
+    except tarfile.TarError as error:
+        raise Refusal(f"the export of {args.name} is damaged: {error}") from error
+    finally:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(partial)
+    while sys.stdin.buffer.read(CHUNK):
+        pass
+    sys.stdout.buffer.writelines(os.fsencode(f"{path}\n") for path in paths if key_of(path) not in copied)
+
+
 def merge(machine: Machine, args: argparse.Namespace) -> None:
     """Moves restored files up from their staging directory. Prints the kept paths of which the backup has another version."""
     staging = realpath(args.path)
@@ -484,7 +529,11 @@ def show(machine: Machine, _: argparse.Namespace) -> None:
 
 COMMANDS = {
     one.__name__.replace("_", "-"): one
-    for one in [clear, adopt, merge, add_missing, claim, release, list_moves, check_rollback, begin_rollback, put_back, end_rollback, show]
+    for group in [
+        [clear, adopt, save_files, merge, add_missing, claim, release, list_moves],
+        [check_rollback, begin_rollback, put_back, end_rollback, show],
+    ]
+    for one in group
 }
 
 

@@ -1,6 +1,7 @@
 // Runs move-data.py on a machine. Every change of existing data goes through it.
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import type { Readable } from 'node:stream';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import { outputOf, retryUnstarted } from '../../../lab/engine/process.ts';
 import { DrillError, labFailure } from '../../../support/errors.ts';
@@ -33,13 +34,14 @@ async function run(
   { machine, id }: Helper,
   command: string,
   options: Options,
-  input = '\n',
+  input: string | Readable = '\n',
 ): Promise<string> {
   currentSignal().throwIfAborted();
   const words = toArguments({ state: stateDirectory(machine), ...options });
   const argv = ['python3', '-I', '-S', '-c', readProgram(), command, ...words];
-  const { exitCode, stdout, stderr } = await retryUnstarted(async () =>
-    outputOf(await machine.engine.containers.startProcess(id, argv), input),
+  const { exitCode, stdout, stderr } = await retryUnstarted(
+    async () => outputOf(await machine.engine.containers.startProcess(id, argv), input),
+    input,
   );
   if (exitCode === 0) return stdout;
   const reason = stderr.trim().split('\n').at(-1) || `exit code ${exitCode}`;
@@ -73,6 +75,15 @@ export async function clear(helper: Helper, attempt: string, target: Cleared, se
 export async function adopt(helper: Helper, attempt: string, name: string, path?: string): Promise<void> {
   await run(helper, 'adopt', { attempt, name, path });
 }
+
+/** Archives files of a container. @param input their paths, an empty line, and the export @returns the paths that the export lacks */
+export const saveFiles = async (
+  helper: Helper,
+  attempt: string,
+  name: string,
+  input: Readable,
+): Promise<string[]> =>
+  (await run(helper, 'save-files', { attempt, name }, input)).split('\n').filter(Boolean);
 
 /** Moves restored files into the parent of `staging`. @returns the kept paths whose version from the backup was set aside */
 export async function merge(helper: Helper, staging: string, keep: readonly string[]): Promise<string[]> {
@@ -121,7 +132,7 @@ export async function releaseClaims(helper: Helper): Promise<void> {
 
 export interface Move {
   readonly attempt: string;
-  /** The volume or path that had the data. */
+  /** The volume or path that had the data, or `container <name>`. */
   readonly name: string;
   readonly to: string;
 }

@@ -3,7 +3,7 @@ import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import { pullToStay } from '../../../lab/image/pull.ts';
 import { streamImages } from '../../../lab/named/archive.ts';
 import { referenceOf } from '../../../lab/named/sources.ts';
-import { step } from '../../../support/trace.ts';
+import { currentSignal, step } from '../../../support/trace.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { PlannedImage } from '../plan/images.ts';
 import { type Job, stackOf } from '../plan/job.ts';
@@ -11,7 +11,29 @@ import { compose } from './users-docker.ts';
 import type { MachinePlan } from '../plan/plan.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 
-export async function bringImages(job: Job, { machine, images }: MachinePlan): Promise<void> {
+/** @returns the names of the images of waiting services that the machine still lacks */
+export async function bringImages(job: Job, { machine, images }: MachinePlan): Promise<string[]> {
+  await bring(
+    job,
+    machine,
+    images.filter(({ isOptional }) => !isOptional),
+  );
+  const missing: string[] = [];
+  // The image of a backup job must not keep production down.
+  for (const one of images.filter(({ isOptional }) => isOptional)) {
+    const isThere =
+      one.from !== 'nowhere' &&
+      (await bring(job, machine, [one]).then(
+        () => true,
+        () => false,
+      ));
+    currentSignal().throwIfAborted();
+    if (!isThere) missing.push(one.name.local);
+  }
+  return missing;
+}
+
+async function bring(job: Job, machine: Machine, images: readonly PlannedImage[]): Promise<void> {
   const { engine } = machine;
   const get = (wanted: readonly PlannedImage[], work: () => Promise<void>): Promise<void> =>
     step(`get ${wanted.map(({ name }) => name.local).join(', ')} for ${machine.name}`, work);

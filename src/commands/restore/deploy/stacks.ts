@@ -16,6 +16,7 @@ import { editService, updateByForce } from '../../../lab/swarm/service/edit-serv
 import { addedVolumes } from '../../../project/drill-file/targets.ts';
 import { stopContainers } from '../aside/containers.ts';
 import type { Machine } from '../machine/machine.ts';
+import { holdingSidecars } from '../plan/job.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isDefined } from '../plan/survey.ts';
@@ -41,13 +42,13 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
       return [];
     },
     describeChanges: async () => [],
-    release: (_limit, services = servicesOf(job).map(({ fullName }) => fullName)) =>
+    release: (_limit, services = servicesOf(session).map(({ fullName }) => fullName)) =>
       releaseOn(session, services, homes),
     hold: () => holdServices({ ...session, leftOut: notLoading(job, plan.survey) }),
     discard: () => endTasks(plan, session),
     unmount: (server, volume) => unmount(session, server, volume),
     settle() {
-      const untouched = [...job.leftOut, ...tiedServices(plan).map(({ fullName }) => fullName)];
+      const untouched = [...session.leftOut, ...tiedServices(plan).map(({ fullName }) => fullName)];
       return constrainServices({ ...session, leftOut: new Set(untouched) }, false);
     },
   };
@@ -61,7 +62,7 @@ const hasLocalData = ({ places, job }: Plan, service: string): boolean =>
 
 /** Returns the services that keep their constraint: their own would let them start on a node without their data. */
 export const tiedServices = (plan: Plan): ServiceFacts[] =>
-  servicesOf(plan.job).filter(
+  servicesOf(holdingSidecars(plan.job)).filter(
     (one) => hasLocalData(plan, one.fullName) && membersFor(one, plan.placement.members).length > 1,
   );
 

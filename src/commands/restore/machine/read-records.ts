@@ -23,6 +23,8 @@ export interface FoundRecord extends RestoreRecord {
 export interface Records {
   /** Undefined if this project has no unfinished restore. */
   readonly unfinished: FoundRecord | undefined;
+  /** Whether the last restore of this project has finished, and was not rolled back. */
+  readonly isDone: boolean;
   /** By project, all unfinished restores of this release. */
   readonly all: ReadonlyMap<string, FoundRecord>;
   /** By source, what that restore or one of another project has last filled since the machine started. */
@@ -61,6 +63,7 @@ export async function readRecords(machine: Machine): Promise<Records> {
   }
   return {
     unfinished: all.get(machine.subject) ?? (await readReleased(machine)),
+    isDone: own?.record?.stage === 'done',
     all,
     filled: new Map(filled),
     lastFilled: own?.record?.filled ?? {},

@@ -17,17 +17,23 @@ import { waitingServices } from '../plan/services.ts';
 import { withoutAnySecret } from '../../../support/redaction/names.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Stopped } from '../machine/record.ts';
-import { adviseRetry, type Outcome } from './outcome.ts';
+import { adviseOlderBackup, type Outcome } from './outcome.ts';
 
 const say = (text: string): Task => ({ text, commands: [] });
 const withCommands = (text: string, commands: readonly string[]): Task[] =>
   commands.length === 0 ? [] : [{ text, commands }];
 
-/** @param ran the containers that ran before the restore */
+interface Observed {
+  /** The containers that ran before the restore. */
+  readonly ran: readonly Stopped[];
+  /** In the order of the plan's machines, the images that services which wait still lack. */
+  readonly missingImages: readonly (readonly string[])[];
+}
+
 export async function listLeftToDo(
   plan: Plan,
   result: Outcome['result'],
-  ran: readonly Stopped[],
+  { ran, missingImages }: Observed,
 ): Promise<Task[]> {
   const { job, placement, survey } = plan;
   const [machine] = placement.machines;
@@ -41,6 +47,13 @@ export async function listLeftToDo(
     ),
     ...(await ofExpectations(plan)),
     say(adviseOnUse(job, result)),
+    ...plan.machines.flatMap(({ machine: { name } }, index) =>
+      (missingImages[index] ?? []).map((image) =>
+        say(
+          `Pull, build or load the image ${image} on ${name}. The restore could not get it, and a service that waits needs it.`,
+        ),
+      ),
+    ),
     ...(await ofWaiting(plan, ran)),
     ...withCommands(
       'These containers belong to no active service, and were stopped. Start those that you need:',
@@ -56,7 +69,7 @@ export async function listLeftToDo(
 
 function adviseOnUse(job: Job, result: Outcome['result']): string {
   if (result === 'check-failed')
-    return `Do not send users to the restored application yet. Fix the cause of the failed check. ${job.remaining ? adviseRetry(job) : 'Then run the same command again.'} If the backup is at fault, add --at with an earlier day to restore an older backup.`;
+    return `Do not send users to the restored application yet. Fix the cause of the failed check. Then run the same command again. If the backup is at fault, ${adviseOlderBackup(job)}.`;
   if (job.only)
     return 'Check the application. The volumes and databases that you did not select with --only are unchanged, so they may be newer than the restored data.';
   return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;

@@ -25,10 +25,11 @@ export interface Outcome {
 /** After any other result, the next run is another attempt of the same restore. */
 export const isFinished = ({ result }: Outcome): boolean => result === 'restored' || result === 'unproven';
 
-export const adviseRetry = ({ remaining }: Plan['job']): string =>
-  remaining
-    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options, but without --all. This resumes the restore of ${remaining[0]}, and leaves out the projects that are already restored.`
-    : 'Run the same restore command again to resume the restore.';
+/** In a command of several projects, `--at` would apply to the finished ones, too. */
+export const adviseOlderBackup = ({ name, finishedBefore = [] }: Plan['job']): string =>
+  finishedBefore.length === 0
+    ? 'add --at with an earlier day to restore an older backup'
+    : `restore an older backup of this project alone, with \`swarm-drill restore ${name} --at <day>\``;
 
 export function judgeChecks(
   { job, gaps }: Plan,
@@ -63,7 +64,7 @@ export function stoppedBy(plan: Plan, cause: unknown): Outcome {
     isFull && known[0]?.code !== 'cannot-set-aside'
       ? 'Free some disk space. `docker system df` and `df -h` on that machine show what uses it.'
       : hintOf(cause);
-  const again = `${adviseRetry(plan.job)}${isOfBackup ? ' If the backup is damaged, add --at with an earlier day.' : ''}`;
+  const again = `Run the same restore command again to resume the restore.${isOfBackup ? ` If the backup is damaged, ${adviseOlderBackup(plan.job)}.` : ''}`;
   return {
     plan,
     result: 'unfinished',

@@ -11,8 +11,8 @@ import { type Job, jobOf, requireRestorable } from './job.ts';
 import { judgeJob } from './judge-job.ts';
 import { listPlaces } from './places.ts';
 import { listRequirements } from './requirements.ts';
-import { startedServices } from './services.ts';
-import { DRILL_LITERALS, DRILL_VARIABLES } from './variables.ts';
+import { SIDECARS, startedServices } from './services.ts';
+import { DRILL_VARIABLES } from './variables.ts';
 
 /** Never throws, because it must not change a verdict. An error of the planner would stop `restore` too, so it counts as a refusal. */
 export async function forecastRestore(drill: Drill, found: FoundBackup): Promise<RestoreForecast> {
@@ -50,7 +50,7 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
       fix,
       isDeclared,
     })),
-    warnings: rows.filter(({ subject }) => [DRILL_VARIABLES, DRILL_LITERALS].includes(subject)).map(record),
+    warnings: rows.filter(({ subject }) => [DRILL_VARIABLES, SIDECARS].includes(subject)).map(record),
   };
 }
 

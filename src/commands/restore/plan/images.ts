@@ -22,19 +22,27 @@ export type PlannedImage = Way & {
   readonly name: ImageName;
   readonly service: ServiceFacts;
   readonly row: Row;
+  /** Whether only services that wait need it. The restore goes on without such an image. */
+  readonly isOptional: boolean;
 };
 
+/** @param waiting the services that the owner starts after the restore */
 export const planImages = (
   job: Job,
   machine: Machine,
-  services: readonly ServiceFacts[],
+  started: readonly ServiceFacts[],
+  waiting: readonly ServiceFacts[],
 ): Promise<PlannedImage[]> =>
   Promise.all(
-    listImages(services).map(async ({ name, service }) => ({
-      name,
-      service,
-      ...(await findWay(job, machine, service, name)),
-    })),
+    listImages([...started, ...waiting]).map(async ({ name, service }) => {
+      const isOptional = !started.some(({ image }) => image === service.image);
+      const { row, ...way } = await findWay(job, machine, service, name);
+      const isMissed = isOptional && row.state === 'stop';
+      const shown = isMissed
+        ? note(row.subject, `${row.detail}. ${service.name} needs it to start`, row.fix)
+        : row;
+      return { name, service, isOptional, ...way, row: shown };
+    }),
   );
 
 /**

@@ -18,6 +18,7 @@ import { formatDate } from '../../../sources/wording.ts';
 import { DrillError, usage } from '../../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../../support/project.ts';
 import { listNeeded } from './needed.ts';
+import { findSidecars } from './sidecars.ts';
 
 export interface Job extends ReadDrill {
   /** Of the drill. */
@@ -25,6 +26,8 @@ export interface Job extends ReadDrill {
   readonly found: FoundBackup;
   /** Files and folders of this computer that the restore reads while it runs. */
   readonly needed: readonly string[];
+  /** Services that wait as those of `leave-out` do, although the drill runs them: by full name, what shows that they make backups. */
+  readonly sidecars: ReadonlyMap<string, string>;
   /** Whether what is in the way may be stopped, and kept under other names. */
   readonly setsAside: boolean;
   /** Names of the targets that `--only` selects; `found.stored` has only these. Undefined for all. */
@@ -33,8 +36,8 @@ export interface Job extends ReadDrill {
   readonly providers?: readonly StackFacts[];
   /** What this command has restored and compared so far, for all of its projects. */
   readonly restoredInThisRun?: Map<string, Arrived>;
-  /** The drills that remain to be restored, if this command has finished others before this one. */
-  readonly remaining?: readonly string[] | undefined;
+  /** The projects that this command has finished before this one, also in an earlier run of it, each as the `subject` of its machine. */
+  readonly finishedBefore?: readonly string[];
 }
 
 export const isSelected = ({ only }: Job, target: Target): boolean =>
@@ -110,6 +113,7 @@ export const jobOf = async (
   name,
   found,
   needed: await listNeeded(read, found, reports),
+  sidecars: findSidecars(read),
   setsAside: false,
 });
 
@@ -145,6 +149,12 @@ export const allServices = ({ stacks }: Pick<Job, 'stacks'>): ServiceFacts[] =>
 /** @param name a full name */
 export const hasService = (job: Pick<Job, 'stacks'>, name: string): boolean =>
   allServices(job).some(({ fullName }) => fullName === name);
+
+/** Returns the job as the code of a drill has to see it when it starts services. */
+export const holdingSidecars = (job: Job): Job => ({
+  ...job,
+  leftOut: new Set([...job.leftOut, ...job.sidecars.keys()]),
+});
 
 export const stackOf = (service: ServiceFacts, { stacks }: Job): StackFacts =>
   stacks.find(({ services }) => services.includes(service)) as StackFacts;

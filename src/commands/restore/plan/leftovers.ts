@@ -28,18 +28,20 @@ export function isCreatedByRestore(
   return record.stage === 'starting' ? hasService(job, service) : earlyServices(job).has(service);
 }
 
-/** Whether the unfinished restore of another project has started it, as within one `restore --all`. */
-export const isStartedByOtherRestore = (
+/** Whether the same command has started it for another project, or the unfinished restore of one has. */
+export function isStartedByOtherRestore(
+  { finishedBefore = [] }: Job,
   { subject }: Machine,
   { all }: Records,
   { Id, Created, Labels }: ContainerSummary,
-): boolean =>
-  [...all].some(
-    ([other, record]) =>
-      other !== subject &&
-      other.split('.').includes(Labels[PROJECT_LABEL] ?? '') &&
-      isFromTimeOf(record, Id, Created),
+): boolean {
+  const isOf = (other: string): boolean =>
+    other !== subject && other.split('.').includes(Labels[PROJECT_LABEL] ?? '');
+  return (
+    finishedBefore.some(isOf) ||
+    [...all].some(([other, record]) => isOf(other) && isFromTimeOf(record, Id, Created))
   );
+}
 
 const isFromTimeOf = (
   { foreign, endedAt, isInProduction }: FoundRecord,

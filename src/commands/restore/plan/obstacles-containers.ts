@@ -40,25 +40,10 @@ export async function judgeUse(job: Job, survey: Survey, placement: Placement): 
       'belong to no active service, and will be stopped',
       containers.filter((one) => !defined.includes(one)),
     ),
-    ...list(
-      'their images no longer exist, so saving their own files may take as much disk space as their whole file systems',
-      (await Promise.all(machines.map((seen) => findWithoutImage(seen, replaced)))).flat(),
-    ),
     ...replaced.flatMap((one) => judgeUnselected(job, one)),
     ...(await Promise.all(machines.map((seen) => judgeUnstoppable(job, seen)))).flat(),
     ...(hasNodes ? await judgeStacks(job, survey, placement) : []),
   ];
-}
-
-async function findWithoutImage(
-  { machine, containers }: SeenMachine,
-  replaced: readonly ContainerSummary[],
-): Promise<ContainerSummary[]> {
-  const own = containers.filter((one) => replaced.includes(one));
-  const images = await Promise.all(
-    own.map(({ ImageID }) => ignoreNotFound(machine.engine.images.inspect(ImageID))),
-  );
-  return own.filter((_, index) => images[index] === undefined);
 }
 
 /** By path in the container. An earlier restore may have given a volume a name that the compose file lacks. */

@@ -28,6 +28,11 @@ export const placeAllOn = (machine: Machine, job: Job): Placement => ({
 export const membersFor = ({ fullName, constraints }: ServiceFacts, members: readonly Member[]): Member[] =>
   eligibleNodes({ Name: fullName, TaskTemplate: { Placement: { Constraints: constraints } } }, members);
 
+/** Whether its constraints allow the machine. Without a swarm, there is only one. */
+export const mayRunOn = ({ name }: Machine, service: ServiceFacts, { members }: Placement): boolean =>
+  members.length === 0 ||
+  membersFor(service, members).some(({ Description }) => Description.Hostname === name);
+
 export const isReady = ({ Status }: Member): boolean => Status.State === 'ready';
 
 /** @param before by service, the node that an unfinished restore has chosen */

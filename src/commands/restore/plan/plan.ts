@@ -15,12 +15,12 @@ import { judgeNetworks } from './networks.ts';
 import { narrow } from './scope.ts';
 import { judgePlaces } from './obstacles-targets.ts';
 import { judgeUse } from './obstacles-containers.ts';
-import { isReady, machinesOf, placeAllOn, placeInSwarm, type Placement } from './placement.ts';
+import { isReady, machinesOf, mayRunOn, placeAllOn, placeInSwarm, type Placement } from './placement.ts';
 import { describePlace, listPlaces, type Place } from './places.ts';
 import { judgeRequirements } from './requirements.ts';
 import { judgeDisks, judgePorts } from './room.ts';
 import { note, ok, type Row, type Section, stop } from './row.ts';
-import { startedServices } from './services.ts';
+import { startedServices, waitingServices } from './services.ts';
 import { type SeenMachine, type Survey, takeSurvey } from './survey.ts';
 import { judgeProjectFiles } from './project-files.ts';
 
@@ -68,7 +68,7 @@ export async function makePlan(
   const [survey, gaps, ofJob] = await Promise.all([
     takeSurvey(job, places, placement),
     job.only ? [] : findGaps(job),
-    judgeJob(job, places),
+    judgeJob(job, places, isManager ? first : undefined),
   ]);
   const machines = await Promise.all(
     survey.machines.map((seen) =>
@@ -161,12 +161,14 @@ async function planMachine(
   const services = startedServices(job).filter(
     ({ fullName }) => placement.allowed.get(fullName)?.includes(machine) ?? true,
   );
+  // With `--only`, the machine has run them before.
+  const waiting = (job.only ? [] : waitingServices(job)).filter((one) => mayRunOn(machine, one, placement));
   const others = seen.needed.filter(
     (place) =>
       place.role !== 'data' && !job.only && !seen.places.some(({ source }) => isWithin(place.source, source)),
   );
   const [images, disks, ports, requirements, ofOthers] = await Promise.all([
-    planImages(job, machine, services),
+    planImages(job, machine, services, waiting),
     findDisks(machine, [
       ENGINE_DISK,
       ...seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),

@@ -3,24 +3,28 @@ import { dirname } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import { fieldsOf, textOf } from '../../../project/compose/raw.ts';
-import { externalNetworksOf, listExternalValues, listLiterals } from '../../../pipeline/deploy/externals.ts';
+import { externalNetworksOf, listExternalValues } from '../../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf } from '../../../pipeline/deploy/session.ts';
 import { copiesOf } from '../../../project/drill-file/targets.ts';
 import { isPerTask } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import { allServices, type Job } from './job.ts';
+import { allServices, holdingSidecars, type Job } from './job.ts';
 import type { Place } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
-import { DRILL_LITERALS, judgeVariables } from './variables.ts';
+import { judgeVariables } from './variables.ts';
 import { powersOf } from '../../../project/compose/powers.ts';
 
-/** Returns the services that the restore starts. One of `leave-out` is among them if another can't run without its network. */
-export const startedServices = (job: Job): ServiceFacts[] =>
-  allServices(job).filter(
-    (service) =>
-      !job.leftOut.has(service.fullName) || servicesOf(job).some((other) => isInNetworkOf(other, service)),
+/** The subject of the row that names the sidecars which a drill starts, and a restore does not. */
+export const SIDECARS = 'may make backups, and will wait for you';
+
+/** Returns the services that the restore starts. One that should wait is among them if another can't run without its network. */
+export function startedServices(job: Job): ServiceFacts[] {
+  const started = servicesOf(holdingSidecars(job));
+  return allServices(job).filter(
+    (service) => started.includes(service) || started.some((other) => isInNetworkOf(other, service)),
   );
+}
 
 const isInNetworkOf = ({ inProject }: ServiceFacts, owner: ServiceFacts): boolean =>
   inProject?.networkMode === `service:${owner.name}` && inProject.project === owner.inProject?.project;
@@ -38,6 +42,9 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       source.startsWith('/') &&
       !stacks.some(({ files: [file = ''] }) => isWithin(source, dirname(file))),
   );
+  const sidecars = waitingServices(job).filter(
+    ({ fullName }) => job.sidecars.has(fullName) && !job.leftOut.has(fullName),
+  );
   const unset = stacks.flatMap(({ variables }) =>
     variables.filter(({ isSet }) => !isSet).map(({ name }) => name),
   );
@@ -46,7 +53,14 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       ok(`${project ? 'project' : 'stack'} ${name}`, files.join(', ')),
     ),
     ok('will start', list(startedServices(job))),
-    note('will wait for you', job.only ? '' : list(waitingServices(job))),
+    note(
+      'will wait for you',
+      job.only ? '' : list(waitingServices(job).filter((one) => !sidecars.includes(one))),
+    ),
+    note(
+      SIDECARS,
+      sidecars.map((one) => `${nameOf(one, stacks)} (${job.sidecars.get(one.fullName)})`).join(', '),
+    ),
     ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
     ...stacks.flatMap((stack) =>
       stack.services.map((one) => note(nameOf(one, stacks), describePowers(one, stack).join('; '))),
@@ -58,11 +72,6 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       'Add them to `env:` in the drill file, or the services get empty values.',
     ),
     ...(await judgeVariables(job)),
-    note(
-      DRILL_LITERALS,
-      listLiterals(job.drill).join(', '),
-      'These values are written in the drill file with `value:`, so they are probably meant for tests. The restore creates each missing secret or config with that value. To use the production value, replace `value:` with `file:`, `env:` or `command:`.',
-    ),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
 }

@@ -89,7 +89,7 @@ async function lookAt(machine: Machine, job: Job, placement: Placement, scope: S
   const strangers = all.filter((one) => !containers.includes(one));
   const own = all.filter(
     (one) =>
-      isStartedByOtherRestore(machine, records, one) ||
+      isStartedByOtherRestore(job, machine, records, one) ||
       isCreatedByRestore(job, record, { id: one.Id, service: serviceOf(one), createdAt: one.Created }),
   );
   const needed = listPlaces(job, volumes).filter((place) => machinesOf(place, placement).includes(machine));

@@ -13,14 +13,41 @@ fail() {
   exit 1
 }
 
+has_image() {
+  docker image inspect "$1" >/dev/null 2>&1
+}
+
+# import_python <image>: makes it from the restore's copy of Python. Only a container can read that, and it needs no files to do so.
+import_python() {
+  local blank id status=0
+  blank=$(head -c 1024 /dev/zero | docker import -) || return
+  id=$(docker create --mount "type=bind,source=$state/python,target=/python,readonly" "$blank" none) &&
+    docker cp "$id:/python/." - | docker import - "$1" || status=1
+  docker rm "$id"
+  docker image rm "$blank"
+  [ $status = 0 ] || docker image rm "$1"
+  return $status
+}
+
 # Prints an image with Python. The restore's own may have been pruned.
 tools() {
-  if docker image inspect "$image" >/dev/null 2>&1; then echo "$image"; else echo python:3.13-slim; fi
+  if has_image "$image"; then
+    echo "$image"
+  elif has_image swarm-drill-rollback || import_python swarm-drill-rollback >/dev/null 2>&1; then
+    echo swarm-drill-rollback
+  else
+    echo python:3.13-slim
+  fi
+}
+
+# with_input <command> <option>...: runs the program that moves data.
+with_input() {
+  docker run --rm --interactive --log-driver none --network none --user 0:0 --security-opt label=disable --volume /:/host \
+    --entrypoint python3 "$(tools </dev/null)" -I -S -c "$program" "$@" --state="$state" --attempt="$now" "${since[@]}"
 }
 
 data() {
-  docker run --rm --network none --user 0:0 --security-opt label=disable --volume /:/host --entrypoint python3 \
-    "$(tools)" -I -S -c "$program" "$@" --state="$state" --attempt="$now" "${since[@]}"
+  with_input "$@" </dev/null
 }
 
 # check <target>...: fails if a restore runs, or if data that was set aside is gone. Prints "done" after a complete rollback.
@@ -83,18 +110,18 @@ stop() {
   [ $# = 0 ] || docker stop "$@" >/dev/null
 }
 
-# Also true if the engine can't tell.
-has_written() {
+# written <container>: reads its changes, and prints those that are data.
+written() {
   local mounts
-  mounts=$(docker inspect --format '{{range .Mounts}}{{println .Destination}}{{end}}' "$1") || return 0
-  ! docker diff "$1" | ignored=${transient// /$'\n'}${mounts:+$'\n'}$mounts awk '
-    { path = substr($0, 3); all[path]; sub("/[^/]*$", "", path); parents[path] }
+  mounts=$(docker inspect --format '{{range .Mounts}}{{println .Destination}}{{end}}' "$1") || return
+  ignored=${transient// /$'\n'}${mounts:+$'\n'}$mounts awk '
+    /./ { all[$0]; sub("/[^/]*$", ""); parents[$0] }
     END {
       count = split(ENVIRON["ignored"], list, "\n")
       for (path in all) {
         isData = !(path in parents)
         for (i = 1; i <= count; i++) if (index(path "/", list[i] "/") == 1) isData = 0
-        if (isData) exit 1
+        if (isData) print path
       }
     }'
 }
@@ -103,37 +130,31 @@ anonymous_volumes() {
   docker inspect --format '{{range .Mounts}}{{println .Name}}{{end}}' "$1" | awk 'length == 64 && !/[^0-9a-f]/'
 }
 
-# save_layer <container> <image>: a commit needs the container's image, which the containerd image store may have deleted.
+# save_layer <container> <name>: archives the files that it wrote outside its mounts.
 save_layer() {
-  if docker commit "$1" "$2" >/dev/null 2>&1 || docker export "$1" | docker import - "$2" >/dev/null; then
-    docker image inspect "$2" >/dev/null && return
-  fi
-  # An import also accepts the empty stream of a failed export.
-  docker image rm "$2" >/dev/null 2>&1
-  return 1
+  local changed own missing path
+  changed=$(docker diff "$1" | LC_ALL=C sed -n 's|^[AC] /|/|p') && own=$(written "$1" <<<"$changed") || return
+  [ -n "$own" ] || return 0
+  missing=$({ printf '%s\n\n' "$changed" && docker export "$1"; } | with_input save-files --name="$2") || return
+  # An export skips unreadable files. A socket and a file that was deleted since give no archive entry either, and are no loss.
+  while IFS= read -r path; do
+    [ -z "$(docker cp "$1:$path" - 2>/dev/null | head -c 1 | tr -d '\0')" ] || return
+  done < <(grep -Fx -f <(echo "$own") <<<"$missing")
 }
 
-# save <container>: saves its writable layer as an image, and keeps its anonymous volumes from being deleted with it.
+# save <container>: saves its writable layer, and keeps its anonymous volumes from being deleted with it.
 save() {
-  local name layer volumes volume
-  # A second save of a container that Docker is deleting would fail, and replace the image of the first.
+  local name volumes volume
+  # A second save of a container that Docker is deleting would fail.
   [[ $saved_ids != *"$1"* ]] || return 0
   saved_ids+=" $1"
   if ! name=$(docker inspect --format '{{.Name}}' "$1") || ! volumes=$(anonymous_volumes "$1"); then
     is_gone "$1" || fail "could not inspect container $1. It was not removed."
     return
   fi
-  layer=$layers:${name:1}-$now
-  # A tag has at most 128 characters, and the names of replicas differ only at the end.
-  [ ${#name} -le 91 ] || layer=$layers:${name:1:77}-${1:0:12}-$now
-  if has_written "$1"; then
-    if save_layer "$1" "$layer"; then
-      echo "set aside: image $layer (from container ${name:1})"
-    elif ! is_gone "$1"; then
-      fail "could not save the files that container ${name:1} wrote outside its mounts, so it was not removed." \
-        "Fix the error above, or copy what you need with 'docker cp' and remove the container. Then run this script again."
-    fi
-  fi
+  save_layer "$1" "${name:1}" || is_gone "$1" ||
+    fail "could not save the files that container ${name:1} wrote outside its mounts, so it was not removed." \
+      "Fix the error above, or copy what you need with 'docker cp' and remove the container. Then run this script again."
   for volume in $volumes; do
     [[ " ${targets[*]} " == *" $volume "* ]] ||
       docker create --label "$holder" --label "$held_for=$1" --volume "$volume:/held" "$(tools)" true >/dev/null
@@ -249,7 +270,7 @@ put_back() {
   data put-back --name="$1" --path="$path" "${@:2}"
 }
 
-# Also lists the images of the restore: one that was killed has not named them.
+# Also lists the images in which attempts of releases up to 0.4.0 have saved containers.
 show_aside() {
   local id
   data show
@@ -264,4 +285,9 @@ start_others() {
   for id in $paused "$@"; do
     if docker container inspect "$id" >/dev/null 2>&1; then docker start "$id" >/dev/null; fi
   done
+}
+
+end_rollback() {
+  data end-rollback
+  docker image rm swarm-drill-rollback >/dev/null 2>&1 || true
 }

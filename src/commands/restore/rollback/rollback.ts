@@ -1,12 +1,13 @@
 // Writes the rollback script before an attempt changes anything, and tells the owner afterwards what was set aside.
-import { mkdir, mkdtemp } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { execInContainer } from '../../../lab/engine/process.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { createFile, replaceAtomically } from '../../../support/write-file.ts';
-import { findLayerImage, LAYERS } from '../aside/layers.ts';
 import { listMoves } from '../aside/move-data.ts';
-import type { Helper } from '../machine/helper.ts';
+import { findLayerImage } from '../aside/released-layers.ts';
+import { type Helper, HOST } from '../machine/helper.ts';
 import { stateDirectory } from '../machine/record.ts';
 import type { Task } from '../plan/missing-nodes.ts';
 import { describePlace } from '../plan/places.ts';
@@ -28,12 +29,20 @@ export async function writeRollback(
     await replaceAtomically(path, (temporary) => createFile(temporary, script, 0o755));
     return path;
   };
-  // The script needs the image.
-  for (const { machine, image } of helpers) await machine.images.leave(image);
+  await Promise.all(helpers.map(keepTools));
   // A restore must not depend on the reports.
   return writeTo(join(reports, 'restores')).catch(async () =>
     writeTo(await mkdtemp(join(tmpdir(), 'rollback-'))),
   );
+}
+
+/** The script needs the helper's image. After a prune, it makes another from a copy of Python, and so needs no registry. */
+async function keepTools({ machine, id, image }: Helper): Promise<void> {
+  await machine.images.leave(image);
+  const copy = await readFile(join(import.meta.dirname, 'copy-python.sh'), 'utf8');
+  const argv = ['bash', '-c', copy, 'bash', `${HOST}${stateDirectory(machine)}/python`];
+  // A full disk must not stop the restore here. The script can still pull an image.
+  await execInContainer(machine.engine, id, argv).catch(() => undefined);
 }
 
 /** Never fails: the engine may be what has stopped the restore. */
@@ -46,7 +55,7 @@ export async function describeAside(
     helpers.map(async (helper) => {
       const where = helpers.length > 1 ? ` on ${helper.machine.name}` : '';
       const listed = await listAside(helper).catch(() => [
-        `# Could not list it: look in ${stateDirectory(helper.machine)}, for *.aside-* next to the bind mounts, and for ${LAYERS} images`,
+        `# Could not list it: look in ${stateDirectory(helper.machine)}, and for *.aside-* next to the bind mounts`,
       ]);
       return listed.map((line) => line + where);
     }),
@@ -71,7 +80,7 @@ async function listAside(helper: Helper): Promise<string[]> {
     ),
   );
   const originOf = (name: string): string =>
-    mounts.get(name) ?? (name.includes('/') ? name : describePlace({ source: name }));
+    mounts.get(name) ?? (/[/ ]/.test(name) ? name : describePlace({ source: name }));
   // The owner has to tell the original data from the leftovers of an attempt.
   const describeAttempt = (id: string): string => {
     const number = record.attempts.findIndex((one) => one.id === id) + 1;

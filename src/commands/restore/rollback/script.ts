@@ -5,13 +5,15 @@ import { startConstraint } from '../../../lab/swarm/service/hold.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { commandLine, quoteForShell } from '../../../support/program/shell.ts';
-import { LAYERS, TRANSIENT } from '../aside/layers.ts';
+import { TRANSIENT } from '../aside/layers.ts';
 import { optionsOf, readProgram, toArguments } from '../aside/move-data.ts';
+import { LAYERS } from '../aside/released-layers.ts';
 import { overlayOf } from '../deploy/real-deployment.ts';
 import { typedCompose, typedDeploy } from '../deploy/users-docker.ts';
 import type { Helper } from '../machine/helper.ts';
 import { type Attempt, type Cleared, stateDirectory } from '../machine/record.ts';
 import type { Plan } from '../plan/plan.ts';
+import { waitingServices } from '../plan/services.ts';
 import { type EarlierState, stateBefore } from './earlier-state.ts';
 
 /** Returns the index of the first attempt that found something to return to. */
@@ -116,7 +118,7 @@ async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): P
     ...stopping,
     ...on(machines, (state) => putBack(plan, state)),
     ...starting,
-    ...on(machines, () => ['data end-rollback']),
+    ...on(machines, () => ['end_rollback']),
     'echo "Rolled back."',
   ];
 }
@@ -175,10 +177,15 @@ async function startServices({ job, placement }: Plan, states: readonly EarlierS
               overlay,
             ),
           ];
-    return [
-      ...up('--no-start', namesOf(containers.filter(({ ran }) => !ran))),
-      ...up('--detach', namesOf(containers.filter(({ ran }) => ran))),
-    ];
+    // A prune may have deleted the image of a service that has waited. That must not keep the others down.
+    const waiting = waitingServices(job).map(({ fullName }) => fullName);
+    return [false, true].flatMap((waits) => {
+      const some = containers.filter(({ service }) => waiting.includes(service) === waits);
+      return [
+        ...up('--no-start', namesOf(some.filter(({ ran }) => !ran))),
+        ...up('--detach', namesOf(some.filter(({ ran }) => ran))),
+      ];
+    });
   });
   return Promise.all(commands);
 }
