@@ -400,7 +400,6 @@ export class InMemoryEngine implements Engine {
     },
     remove: async (container) => void this.#containers.delete(this.#container(container).id),
     changes: unsupported('containers.changes'),
-    commit: unsupported('containers.commit'),
     export: unsupported('containers.export'),
     logs: async () => '',
     readArchive: async (container, path) => {

@@ -200,8 +200,6 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
         remove(ending(container), { force: true, ...(!keepVolumes && { v: true }) }),
       /** Files that it changed outside of mounts. */
       changes: (container: string) => list<api.LayerChange>(`/containers/${container}/changes`),
-      /** Saves its file system, without mounts, as an image. @param repo the name, with its tag */
-      commit: (container: string, repo: string) => post('/commit', {}, { container, repo }),
       /** A tar of its file system, without mounts. Read it to the end or destroy it. */
       export: (container: string) =>
         docker.getContainer(container).export().catch(refused) as Promise<Readable>,
