@@ -9,6 +9,7 @@ export const RARELY: Readonly<Record<string, string>> = {
   'cli/merge-runs': 'is about shards; `unit/pipeline/report/merge.test.ts` covers how they are merged',
   'cli/thousand-runs': 'measures speed',
   'cli/tunnel': 'is about ssh, and one file that nothing else touches',
+  'programs/manifest/cancels-count': 'starts three database servers, one of them from conda-forge',
   'programs/manifest/gives-way': 'starts a database server for each test, one with thousands of tables',
   'programs/manifest/servers': 'starts two database servers, and waits for locked tables',
   'nights/damaged-repositories': 'mostly waits until restic takes a file for lost',

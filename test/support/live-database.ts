@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import type { LiveServer, LiveTable } from '../../src/databases/common/live-count.ts';
 import { sqlServerOf } from '../../src/databases/recognise.ts';
 import { monotonic } from '../../src/support/clock.ts';
-import { LocalDatabase, type LocalKind } from './local-database.ts';
+import { LocalDatabase } from './local-database.ts';
 
 const CLIENTS = {
   postgres: ['psql', '-XAtq', 'shop'],
@@ -21,6 +21,10 @@ interface CountOptions {
   readonly budget?: number;
   /** Is called before the manifest's client gets this input. */
   readonly onStatement?: (sql: string) => void;
+  /** Changes that input. */
+  readonly rewrite?: (sql: string) => string;
+  /** Replaces the environment of the server's container, which names the account. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
 export class LiveDatabase implements AsyncDisposable {
@@ -30,8 +34,8 @@ export class LiveDatabase implements AsyncDisposable {
     this.#local = local;
   }
 
-  static async start(kind: LocalKind): Promise<LiveDatabase> {
-    return new LiveDatabase(await LocalDatabase.start(kind));
+  static async start(...server: Parameters<typeof LocalDatabase.start>): Promise<LiveDatabase> {
+    return new LiveDatabase(await LocalDatabase.start(...server));
   }
 
   get service(): LocalDatabase['service'] {
@@ -58,18 +62,22 @@ export class LiveDatabase implements AsyncDisposable {
     return { run, [Symbol.dispose]: () => void running.io.end() };
   }
 
-  async count({ budget = 60, onStatement }: CountOptions = {}): Promise<LiveServer> {
-    const { service } = this;
+  async count({ budget = 60, onStatement, rewrite = String, env }: CountOptions = {}): Promise<LiveServer> {
+    const usual = this.#local.env;
+    this.#local.env = env ?? usual;
+    using _account = { [Symbol.dispose]: () => (this.#local.env = usual) };
+    // As in production, the container's environment names the account.
+    const { user: _, ...service } = this.service;
     const { containers } = (await service.swarm.taskContainer(service.service)).node.engine;
     const startProcess = containers.startProcess.bind(containers);
     containers.startProcess = async (...args) => {
       const running = await startProcess(...args);
       const write = running.io.write.bind(running.io);
-      running.io.write = (sql: string) => (onStatement?.(sql), write(sql));
+      running.io.write = (sql: string) => (onStatement?.(sql), write(rewrite(sql)));
       return running;
     };
     const limits = { deadline: monotonic() + budget, signal: new AbortController().signal };
-    return sqlServerOf(this.#local.kind).countLive(service, limits);
+    return await sqlServerOf(this.#local.kind).countLive(service, limits);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

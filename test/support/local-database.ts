@@ -34,6 +34,8 @@ interface ServerKind {
   readonly isReady: readonly string[];
   /** As the images take it. */
   readonly env: Readonly<Record<string, string>>;
+  /** The conda environment with its programs, if they are not Debian's. */
+  readonly prefix?: string;
 }
 
 const KINDS = {
@@ -59,29 +61,56 @@ const KINDS = {
 
 export type LocalKind = keyof typeof KINDS;
 
+/** MySQL in the place of MariaDB. Its client gets the name `mariadb`, which hides Debian's. */
+export const mysqlIn = (programs: string): ServerKind => ({
+  prefix: dirname(programs),
+  setUp:
+    'ln -s "$(command -v mysql)" "$0/mariadb"; mysqld --no-defaults --initialize-insecure --datadir="$0/data" --innodb-use-native-aio=0',
+  start: `${KINDS.mariadb.start.replace('mariadbd', 'mysqld')} --mysqlx=0 --skip-log-bin`,
+  isReady: ['mariadb', '-e', `CREATE DATABASE ${DATABASE}; SET PASSWORD = '${PASSWORD}'`],
+  env: KINDS.mariadb.env,
+});
+
+const pathOf = ({ prefix }: ServerKind, directory: string): string =>
+  prefix === undefined ? PATH : `${directory}:${directory}/prefix/bin:${PATH}`;
+
 export class LocalDatabase implements AsyncDisposable {
   readonly kind: LocalKind;
+  /** The environment of its container, which names the account that swarm-drill signs in with. */
+  env: ServerKind['env'];
+  readonly #how: ServerKind;
   readonly #directory: string;
   #server: ChildProcess;
   #pid: number;
 
-  private constructor(kind: LocalKind, directory: string, server: ChildProcess, pid: number) {
+  private constructor(
+    kind: LocalKind,
+    how: ServerKind,
+    directory: string,
+    server: ChildProcess,
+    pid: number,
+  ) {
     this.kind = kind;
+    this.env = how.env;
+    this.#how = how;
     this.#directory = directory;
     this.#server = server;
     this.#pid = pid;
   }
 
   /** Starts a new server with the empty database `shop`. */
-  static async start(kind: LocalKind): Promise<LocalDatabase> {
-    const { setUp, isReady } = KINDS[kind];
+  static async start(kind: LocalKind, how: ServerKind = KINDS[kind]): Promise<LocalDatabase> {
+    const { setUp, isReady } = how;
     const directory = await mkdtemp(join(tmpdir(), `swarm-drill-${kind}-`));
     await chown(directory, 65_534, 65_534);
-    const options = { cwd: directory, env: { PATH, HOME: directory } };
+    // Only root can read the cache.
+    if (how.prefix)
+      spawnSync('sh', ['-c', 'cp -al "$0" "$1" || cp -anT "$0" "$1"', how.prefix, join(directory, 'prefix')]);
+    const options = { cwd: directory, env: { PATH: pathOf(how, directory), HOME: directory } };
     const [first = '', ...rest] = AS_NOBODY;
     const made = spawnSync(first, [...rest, setUp, directory], { ...options, encoding: 'utf8' });
     if (made.status !== 0) throw new Error(`${setUp}: ${made.stdout}${made.stderr}`);
-    return LocalDatabase.#launch(kind, directory, isReady, {});
+    return LocalDatabase.#launch(kind, how, directory, isReady, {});
   }
 
   /** Shuts the server down, lets `change` edit its data directory, and starts it again. */
@@ -91,17 +120,18 @@ export class LocalDatabase implements AsyncDisposable {
     await ended;
     await change(join(this.#directory, 'data'));
     const client = [KINDS[this.kind].isReady[0] ?? '', DATABASE];
-    const started = await LocalDatabase.#launch(this.kind, this.#directory, client, LOGIN);
+    const started = await LocalDatabase.#launch(this.kind, this.#how, this.#directory, client, LOGIN);
     [this.#server, this.#pid] = [started.#server, started.#pid];
   }
 
   static async #launch(
     kind: LocalKind,
+    how: ServerKind,
     directory: string,
     isReady: readonly string[],
     login: Readonly<Record<string, string>>,
   ): Promise<LocalDatabase> {
-    const options = { cwd: directory, env: { PATH, HOME: directory } };
+    const options = { cwd: directory, env: { PATH: pathOf(how, directory), HOME: directory } };
     const apart = [
       '--net',
       '--pid',
@@ -109,14 +139,14 @@ export class LocalDatabase implements AsyncDisposable {
       '--kill-child',
       '--mount-proc',
       ...AS_NOBODY,
-      `${KINDS[kind].start} 2>"$0/log"`,
+      `${how.start} 2>"$0/log"`,
       directory,
     ];
     const server = spawn('unshare', apart, { ...options, stdio: 'ignore' });
     const database = await waitUntil('the server', async () => {
       const [child] = await childrenOf(server.pid ?? 0);
       if (!child) return { notYet: 'it starts' };
-      const started = new LocalDatabase(kind, directory, server, child.pid);
+      const started = new LocalDatabase(kind, how, directory, server, child.pid);
       const { status, stderr } = started.byHand(isReady, '', login);
       return status === 0 ? { done: started } : { notYet: stderr };
     });
@@ -130,7 +160,7 @@ export class LocalDatabase implements AsyncDisposable {
     more: Readonly<Record<string, string>> = LOGIN,
   ) {
     const env = {
-      PATH,
+      PATH: pathOf(this.#how, this.#directory),
       PGHOST: this.#directory,
       PGUSER: 'owner',
       MYSQL_UNIX_PORT: this.#socket,
@@ -158,7 +188,7 @@ export class LocalDatabase implements AsyncDisposable {
         logs: () => readFile(join(this.#directory, 'log'), 'utf8'),
         inspect: async () => ({
           State: { Running: this.#server.exitCode === null },
-          Config: { Env: Object.entries(KINDS[this.kind].env).map((one) => one.join('=')) },
+          Config: { Env: Object.entries(this.env).map((one) => one.join('=')) },
         }),
       },
     };
@@ -181,7 +211,9 @@ export class LocalDatabase implements AsyncDisposable {
   #startProcess(argv: readonly string[], { user = '0:0', env = [] }: ExecOptions = {}): ContainerProcess {
     const [program = '', ...args] = this.#inside(argv, user);
     const given = Object.fromEntries(env.map((one) => one.split(/=(.*)/s).slice(0, 2) as [string, string]));
-    const child = spawn(program, args, { env: { PATH, ...KINDS[this.kind].env, ...given } });
+    const child = spawn(program, args, {
+      env: { PATH: pathOf(this.#how, this.#directory), ...this.env, ...given },
+    });
     return asContainerProcess(child);
   }
 

@@ -1,5 +1,5 @@
 // Counts the tables of a production server, which always goes first: a statement locks one table, partition or view, and is tried again
-// later if another session has that lock. The client gets its statements as they are due, so little is queued if this process is killed.
+// later if another session has or wants that lock. The client gets its statements as they are due, so little is queued if this process is killed.
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonic, seconds } from '../../support/clock.ts';
@@ -8,7 +8,7 @@ import type { Definition } from './definition.ts';
 
 /** How long a client waits for the server to accept it. */
 export const CONNECT_TIMEOUT = seconds(10);
-/** The longest that a statement holds the lock of a table. A schema change waits for it, and writers queue behind the schema change. */
+/** The longest that a statement holds the lock of a table. The server enforces it, also if this process is killed and cannot give way. */
 export const COUNT_TIMEOUT = seconds(10);
 /** For listing the databases and tables. */
 export const STATEMENT_TIMEOUT = seconds(60);
@@ -48,8 +48,10 @@ export interface LiveLimits {
 }
 
 export interface LiveSession extends Disposable {
-  /** Returns the rows. A statement that fails returns none. @throws if the client has exited */
-  query(sql: string): Promise<string[]>;
+  /** Returns the rows. A statement that fails returns none. @param from the table that it counts @throws if the client has exited */
+  query(sql: string, from?: string): Promise<string[]>;
+  /** Requests the line that ends the rows of the last query again: a cancellation may have hit the first request. */
+  repeatEnd(): void;
 }
 
 const END = 'swarm-drill-end';
@@ -64,17 +66,20 @@ export function openSession(
   const reader = createInterface({ input: io, signal });
   const lines = reader[Symbol.asyncIterator]();
   io.on('error', () => undefined).on('close', () => reader.close());
+  let queries = 0;
   return {
     async query(sql) {
       signal.throwIfAborted();
-      io.write(`${sql}\n${echo(END)}\n`);
+      const end = `${END}-${++queries}`;
+      io.write(`${sql}\n${echo(end)}\n`);
       const rows: string[] = [];
       for (let line = await lines.next(); !line.done; line = await lines.next()) {
-        if (line.value === END) return rows;
-        rows.push(line.value);
+        if (line.value === end) return rows;
+        if (!line.value.startsWith(END)) rows.push(line.value);
       }
       throw new Error('the database client has exited');
     },
+    repeatEnd: () => void io.write(`${echo(`${END}-${queries}`)}\n`),
     [Symbol.dispose]: () => void io.destroy(),
   };
 }
@@ -143,7 +148,7 @@ export async function countParts(
     const began = monotonic();
     const timeout = timeoutUntil(deadline);
     const [rows = ''] =
-      timeout > 0 ? await session.query(`${setTimeout(timeout)} SELECT count(*) FROM ${from};`) : [];
+      timeout > 0 ? await session.query(`${setTimeout(timeout)} SELECT count(*) FROM ${from};`, from) : [];
     if (/^\d+$/.test(rows)) return { rows: Number(rows) };
     const isLate = (monotonic() - began) * 1000 >= timeout;
     return isLate ? { rows: estimate, estimated: OVER_BUDGET } : undefined;

@@ -3,6 +3,7 @@
 import type { ServiceRef } from '../../lab/containers/task.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { Definition } from '../common/definition.ts';
+import { giveWay } from '../common/give-way.ts';
 import {
   CONNECT_TIMEOUT,
   COUNT_TIMEOUT,
@@ -36,9 +37,11 @@ export async function countLiveMariadb(
   { deadline, signal }: LiveLimits,
 ): Promise<LiveServer> {
   const server = await findServer(service, { connectTimeout: CONNECT_TIMEOUT });
-  using session = await connect(server, signal);
-  if (!(await limitSession(session, server)))
+  using connection = await connect(server, signal);
+  using watcher = await connect(server, signal);
+  if ((await Promise.all([connection, watcher].map((one) => limitSession(one, server)))).includes(false))
     return { databases: [], unknown: 'the server does not accept the timeouts that protect other sessions' };
+  using session = await watch(connection, watcher, server);
   const listed = await listTables(session, server);
   if (!listed) return { databases: [], unknown: 'its tables could not be listed' };
   const parts = listed.flatMap((table) => table.parts ?? []);
@@ -69,6 +72,32 @@ async function limitSession(session: LiveSession, server: MariadbServer): Promis
     `${SESSION} ${setTimeoutSql(server, COUNT_TIMEOUT * 1000)} SELECT ${timeout} > 0 AND @@lock_wait_timeout <= 1;`,
   );
   return isLimited === '1';
+}
+
+/** Ends a probe on MySQL, whose shortest lock timeout is a second. */
+const PROBE_TIMEOUT_MS = 20;
+
+/**
+ * A session that waits for the lock of a table keeps new readers out. So a probe that can't open the table shows it, to an account that
+ * may not see other sessions too. One probe alone may just be slow. Statements other than counts lock a table only while they open it.
+ */
+async function watch(
+  session: LiveSession,
+  watcher: LiveSession,
+  server: MariadbServer,
+): Promise<LiveSession> {
+  const [id = ''] = await session.query('SELECT connection_id();');
+  const isBlocked = async (from: string): Promise<boolean> =>
+    (
+      await watcher.query(
+        `${setTimeoutSql(server, PROBE_TIMEOUT_MS)} SELECT EXISTS (SELECT 1 FROM ${from} WHERE false);`,
+      )
+    ).length === 0;
+  return giveWay(session, {
+    watcher,
+    isInTheWay: async (from) => from !== undefined && (await isBlocked(from)) && isBlocked(from),
+    cancel: `KILL QUERY ${id};`,
+  });
 }
 
 /** A migration between two counts may have moved rows into a partition that was not counted. */

@@ -2,6 +2,7 @@
 import type { ServiceRef } from '../../lab/containers/task.ts';
 import { quoteIdentifier } from '../../support/sql.ts';
 import type { Definition } from '../common/definition.ts';
+import { giveWay } from '../common/give-way.ts';
 import {
   CONNECT_TIMEOUT,
   countParts,
@@ -75,8 +76,9 @@ export async function countLivePostgres(service: ServiceRef, limits: LiveLimits)
   const server = await findServer(await withImageAccount(service), { connectTimeout: CONNECT_TIMEOUT });
   const databases: LiveDatabase[] = [];
   const definitions: (readonly Definition[] | undefined)[] = [];
-  for (const name of await listDatabases(server, limits)) {
-    const read = await readDatabase(server, name, limits).catch(() => undefined);
+  using watcher = await connect(server, server.maintenance, limits);
+  for (const name of await selectJson<string[]>(watcher, DATABASES)) {
+    const read = await readDatabase(server, name, watcher, limits).catch(() => undefined);
     databases.push(read ? { name, tables: read.tables } : unreadable(name));
     definitions.push(read?.definitions);
   }
@@ -105,15 +107,41 @@ async function selectJson<T>(session: LiveSession, statement: string): Promise<T
   return JSON.parse(json ?? '') as T;
 }
 
-async function listDatabases(server: PostgresServer, limits: LiveLimits): Promise<string[]> {
-  using session = await connect(server, server.maintenance, limits);
-  return await selectJson(session, `SELECT jsonb_agg(datname ORDER BY datname) FROM ${USER_DATABASES};`);
+const DATABASES = `SELECT jsonb_agg(datname ORDER BY datname) FROM ${USER_DATABASES};`;
+
+/**
+ * Selects a row if a session waits for the backend. Every account may read `pg_locks`. Only an exclusive lock conflicts with a reader's,
+ * and `CREATE INDEX CONCURRENTLY` waits for its transaction. To drop, rename or copy a database, a session locks it and then waits for
+ * the others to leave, so the backend is ended.
+ */
+const selectWaiting = (pid: string, database: string): string => `WITH locks AS (SELECT * FROM pg_locks)
+  SELECT true FROM locks own JOIN locks other ON other.pid <> own.pid AND NOT other.granted AND (other.virtualxid = own.virtualxid
+    OR other.mode = 'AccessExclusiveLock' AND (other.database, other.relation) = (own.database, own.relation))
+  WHERE own.pid = ${pid} AND own.granted
+  UNION ALL SELECT pg_terminate_backend(${pid}) FROM locks
+  WHERE classid = 'pg_database'::regclass AND objid = ${database} AND mode IN ('AccessExclusiveLock', 'ShareLock');`;
+
+async function watch(session: LiveSession, watcher: LiveSession): Promise<LiveSession> {
+  const own = 'SELECT pg_backend_pid(), oid FROM pg_database WHERE datname = current_database();';
+  const [pid = '', database = ''] = (await session.query(own)).join().split('|');
+  const waiting = selectWaiting(pid, database);
+  return giveWay(session, {
+    watcher,
+    isInTheWay: async () => (await watcher.query(waiting)).length > 0,
+    cancel: `SELECT pg_cancel_backend(${pid});`,
+  });
 }
 
 const setTimeoutSql = (milliseconds: number): string => `SET statement_timeout = ${milliseconds};`;
 
-async function readDatabase(server: PostgresServer, name: string, { deadline, signal }: LiveLimits) {
-  using session = await connect(server, name, { deadline, signal });
+async function readDatabase(
+  server: PostgresServer,
+  name: string,
+  watcher: LiveSession,
+  { deadline, signal }: LiveLimits,
+) {
+  using connection = await connect(server, name, { deadline, signal });
+  using session = await watch(connection, watcher);
   await session.query(SESSION);
   const listed = (await selectJson<Listed[]>(session, LIST)).map((one) => ({ ...one, parts: partsOf(one) }));
   const parts = listed.flatMap((table) => table.parts);
