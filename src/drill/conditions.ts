@@ -76,8 +76,8 @@ export interface Conditions {
   /** What its backup is, what it restores of that, what does not run, and what it lets pass: evidence names a change of each. */
   readonly scope?: {
     readonly stores: string;
-    /** Id of the key of that digest. */
-    readonly digestKey?: string;
+    /** Id of the key of that digest, if it has one. */
+    readonly digestKey?: string | undefined;
     readonly leftOut: readonly string[];
     readonly restores: Readonly<Record<string, string>>;
     readonly excuses: readonly string[];

@@ -12,13 +12,15 @@ export function scopeOf(drill: BackupDrill): NonNullable<Conditions['scope']> {
   const entries = Object.entries(drill.restore).map(
     ([name, entry]) => [redactPasswords(name), entry] as const,
   );
+  const sources = [...new Set(sourcesOf(drill).map((one) => JSON.stringify(one)))].sort().join('\n');
+  // A command may have a password, and so may an address with an account or with options.
+  const isKeyed = /"fetch":|[@=?]/.test(sources);
   return {
-    // An address may have a password.
     get stores() {
-      return keyedDigest([...new Set(sourcesOf(drill).map((one) => JSON.stringify(one)))].sort().join('\n'));
+      return isKeyed ? keyedDigest(sources) : sha256(sources);
     },
     get digestKey() {
-      return digestKeyId();
+      return isKeyed ? digestKeyId() : undefined;
     },
     leftOut: Object.keys(drill['leave-out'] ?? {}).sort(),
     restores: Object.fromEntries(

@@ -1,6 +1,6 @@
 // Finds what a journal of an older release shows of passwords and rows, and writes it as today's program would have.
 import type { JournalEvent } from '../../../drill/events.ts';
-import { digestOfFile, recordedText, shown } from '../../../drill/shown-text.ts';
+import { digestOfFile, recordedText, shown, withPlainDigests } from '../../../drill/shown-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { type EventOf, parseJournal, selectEvents } from '../journal-reader.ts';
 import { isOfKind } from '../../../model/released-words.ts';
@@ -82,14 +82,14 @@ const KINDS = {
   equals: 'value',
 } as const;
 
-/** Returns today's names of the checks whose names repeat all of an expectation. */
+/** Returns today's names of the checks whose names repeat all of an expectation. `verify` has to get the same names, and has no key. */
 function shownNames({ text }: Plan, events: readonly JournalEvent[]): Map<string, string> {
   const { expect } = (salvageYaml(text) ?? {}) as { readonly expect?: unknown };
   const typed = (Array.isArray(expect) ? (expect as Readonly<Record<string, unknown>>[]) : []).flatMap(
     (one) =>
       Object.entries(KINDS).flatMap(([field, kind]) => {
         const value = Array.isArray(one[field]) ? one[field].join(' ') : one[field];
-        return typeof value === 'string' ? [[value, shown(kind, value)] as const] : [];
+        return typeof value === 'string' ? [[value, withPlainDigests(shown(kind, value))] as const] : [];
       }),
   );
   const hide = replacing(new Map(typed));
