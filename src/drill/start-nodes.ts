@@ -1,6 +1,6 @@
 // Starts the empty nodes of a drill.
 import { step } from '../support/trace.ts';
-import type { LeastSpace } from '../lab/guard/space-guard.ts';
+import type { LeastSpace } from '../support/space/space-guard.ts';
 import type { Site } from '../lab/swarm/site.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import { enterPhase } from './phases.ts';

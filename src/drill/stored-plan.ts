@@ -3,7 +3,7 @@ import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
 import type { ProofRow } from '../model/disaster.ts';
 import type { CoverageRow } from './coverage.ts';
-import type { LeastSpace } from '../lab/guard/space-guard.ts';
+import type { LeastSpace } from '../support/space/space-guard.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { Conditions } from './conditions.ts';
 

@@ -2,12 +2,13 @@
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import type { Engine } from './engine/engine.ts';
 import { sweepPrivateFolders } from '../support/private-folder.ts';
+import { placesHere } from '../support/space/places.ts';
+import { SpaceGuard } from '../support/space/space-guard.ts';
 import { openEmbedded } from './embedded.ts';
 import type { EngineInfo } from './engine/api.ts';
 import { connect } from './engine/connect.ts';
 import { openEndpoint, requireAnswer } from './engine/endpoint.ts';
-import { dataRootHere, placesHere } from './guard/places.ts';
-import { SpaceGuard } from './guard/space-guard.ts';
+import { dataRootHere } from './guard/engine-places.ts';
 import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
 import { nodeRecipe } from './image/engine-versions.ts';
@@ -61,7 +62,7 @@ function openChosen(
     await sweepPrivateFolders();
     // Images take gigabytes.
     using space = new SpaceGuard((error) => full.abort(error));
-    await space.watch(await placesHere(chosen.kind));
+    await space.watch(await placesHere({ isEmbedded: chosen.kind === 'embedded' }));
     await using opened = new AsyncDisposableStack();
     const lab = opened.use(
       chosen.kind === 'embedded'

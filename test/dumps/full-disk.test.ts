@@ -113,6 +113,19 @@ describe('on a small disk', needs('root', 'Linux', 'mke2fs', 'zstd', 'python3'),
     );
   });
 
+  test('an archive that is copied to the cache is stopped, too', needs('zip', '7-Zip'), async () => {
+    const pack = 'head -c 700M /dev/zero | zip -q -0 - - | zstd -q >srv/fits/media.zip.zst';
+    await execa('sh', ['-ec', pack], { cwd: project.path });
+    const drill = {
+      compose: '../fits/compose.yml',
+      from: { archives: '../srv/fits/*.zst' },
+      restore: { media: { files: '/' } },
+    };
+    await project.write('drills/zipped.drill.yml', stringify(drill));
+    await runBesideNeighbour('zipped');
+    expect(await outcomeOf('zipped')).toMatch(STOPPED);
+  });
+
   test('dumps that unpack to three times the free space are stopped', async () => {
     await runBesideNeighbour(...SERVERS.map((server) => `${server}-large.sql.zst`));
     for (const server of SERVERS) expect(await outcomeOf(`${server}-large-dump`)).toMatch(STOPPED);

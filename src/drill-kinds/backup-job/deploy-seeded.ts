@@ -45,16 +45,8 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   });
   showFixtures(true);
   const { ofProject } = drill;
-  const plain = {
-    stacks,
-    env,
-    leftOut,
-    allowed,
-    nodes,
-    swarm,
-    ofProject,
-    addedVolumes: addedVolumes(targets),
-  };
+  const ofStacks = { stacks, env, leftOut, allowed, nodes };
+  const plain = { ...ofStacks, swarm, ofProject, addedVolumes: addedVolumes(targets) };
   await putFoldersOnDisk(plain);
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });

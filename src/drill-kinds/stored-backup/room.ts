@@ -4,7 +4,7 @@ import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { CheckedNeed } from '../../drill/conditions.ts';
 import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
-import type { LeastSpace } from '../../lab/guard/space-guard.ts';
+import type { LeastSpace } from '../../support/space/space-guard.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { formatAge } from '../../support/clock.ts';

@@ -5,15 +5,16 @@ import { orTimedOut } from '../../support/abort.ts';
 import { seconds } from '../../support/clock.ts';
 import { type DrillError, labFailure } from '../../support/errors.ts';
 import { pollEvery } from '../../support/poll.ts';
+import { placesHere } from '../../support/space/places.ts';
+import { type LeastSpace, SpaceGuard } from '../../support/space/space-guard.ts';
 import { clientAt, connect } from '../engine/connect.ts';
 import type { Labels } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
 import { followForeignStops } from '../engine/foreign-stops.ts';
 import type { LabFacts } from '../lab.ts';
 import { DRILL_LABEL, PART_LABEL, ROLE_LABEL, RUN_LABEL } from '../labels.ts';
+import { openEnginePlaces } from './engine-places.ts';
 import { KillSwitches } from './kill-switches.ts';
-import { openEnginePlaces, placesHere } from './places.ts';
-import { type LeastSpace, SpaceGuard } from './space-guard.ts';
 
 /** An engine that takes longer has its own error. */
 const LOOK_LIMIT = seconds(10);
@@ -63,7 +64,7 @@ export class LabGuard implements Guard {
   /** @param reports the drill's report directory */
   static async open(lab: LabFacts, reports: string): Promise<Guard> {
     const guard = new LabGuard(lab);
-    await guard.#space.watch(await placesHere(lab.kind, reports));
+    await guard.#space.watch(await placesHere({ isEmbedded: lab.kind === 'embedded', reports }));
     return guard;
   }
 

@@ -10,6 +10,8 @@ import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
+import { cachePlace } from '../../support/space/places.ts';
+import { SpaceGuard } from '../../support/space/space-guard.ts';
 import { currentSignal } from '../../support/trace.ts';
 import { partsOf } from '../find.ts';
 import { list7z, readZip, testZip, UNPACK_WITH_FETCH, type Zip, type ZipEntry } from './seven-zip.ts';
@@ -33,6 +35,9 @@ export async function tarOfZip(
   const copy = async (): Promise<string> => {
     await mkdir(cacheDirectory(), { recursive: true });
     const file = join(unused.use(await createPrivateFolder({ at: cacheDirectory() })).path, 'archive');
+    // An archive is also listed before a drill starts, when nothing else watches the disk.
+    using space = new SpaceGuard((error) => bytes.destroy(error));
+    await space.watch([cachePlace()]);
     await pipeline(bytes, createWriteStream(file), { signal: currentSignal() });
     return file;
   };

@@ -1,5 +1,5 @@
 // Follows one resource of a file system, its bytes or its inodes, and says when a drill has to stop so that some of it stays free.
-import { monotonic } from '../../support/clock.ts';
+import { monotonic } from '../clock.ts';
 
 /** In seconds: how long a writer may go on after the last reading that was fine. */
 const REACTION = 0.25;

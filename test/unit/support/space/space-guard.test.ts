@@ -1,8 +1,8 @@
 // When a drill has to stop, by readings of free space.
 import { expect, test } from 'vitest';
-import { Gauge } from '../../../../src/lab/guard/gauge.ts';
-import type { Place } from '../../../../src/lab/guard/places.ts';
-import { SpaceGuard } from '../../../../src/lab/guard/space-guard.ts';
+import { Gauge } from '../../../../src/support/space/gauge.ts';
+import type { Place } from '../../../../src/support/space/places.ts';
+import { SpaceGuard } from '../../../../src/support/space/space-guard.ts';
 import type { DrillError } from '../../../../src/support/errors.ts';
 
 /** Returns the MB that are free when a writer of this many MB a second is told to stop. */

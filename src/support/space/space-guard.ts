@@ -1,7 +1,7 @@
 // Watches the free space of some places, and gives the alarm while each still has a reserve.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type DrillError, labFailure } from '../../support/errors.ts';
-import { formatRoughly } from '../../support/size.ts';
+import { type DrillError, labFailure } from '../errors.ts';
+import { formatRoughly } from '../size.ts';
 import { Gauge } from './gauge.ts';
 import type { Place, Space } from './places.ts';
 

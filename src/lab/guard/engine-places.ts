@@ -1,51 +1,11 @@
-// The places that a drill writes to, on this machine and on that of the engine, and how their free space is read.
-import { existsSync, statfsSync, type StatsFs } from 'node:fs';
-import { hostname, platform, tmpdir } from 'node:os';
-import { dirname } from 'node:path';
+// The places of an ordinary engine that a drill writes to, and how their free space is read.
+import { existsSync } from 'node:fs';
+import { hostname, platform } from 'node:os';
 import { createInterface } from 'node:readline';
-import { cacheDirectory } from '../../support/cache-directory.mjs';
-import { placeInMemory } from '../../support/private-places.ts';
+import { type Place, placeHere, type Space } from '../../support/space/places.ts';
 import type { EngineInfo } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { LabFacts } from '../lab.ts';
-
-export type Space = Pick<StatsFs, 'bavail' | 'bsize' | 'blocks' | 'ffree'>;
-
-export interface Place {
-  /** Follows "free in". */
-  readonly name: string;
-  /** The change that gives a drill more space there. */
-  readonly advice: string;
-  /** Whether the nodes write there. */
-  readonly hasNodes?: boolean;
-  /** Returns undefined if it can't be measured now. */
-  read(): Space | undefined | Promise<Space | undefined>;
-}
-
-function placeHere(name: string, path: string, advice: string): Place {
-  const read = (at = path): Space | undefined => {
-    try {
-      return statfsSync(at);
-    } catch {
-      // A directory that is made later will be on the file system of its parent.
-      return dirname(at) === at ? undefined : read(dirname(at));
-    }
-  };
-  return { name: `${name} ${path}`, advice, read };
-}
-
-const orMove = (how: string): string => `Free disk space there, or ${how} a directory on a larger disk.`;
-
-/** @param reports the drill's report directory, once there is one */
-export const placesHere = async (kind: LabFacts['kind'], reports?: string): Promise<Place[]> => [
-  {
-    ...placeHere('the cache directory', cacheDirectory(), orMove('set SWARM_DRILL_CACHE to')),
-    hasNodes: kind === 'embedded',
-  },
-  placeHere('the temporary directory', tmpdir(), orMove('set TMPDIR to')),
-  placeHere('the directory', await placeInMemory(), orMove('set XDG_RUNTIME_DIR to')),
-  ...(reports === undefined ? [] : [placeHere('the report directory', reports, orMove('set --reports to'))]),
-];
 
 const OTHER_ENGINE = 'Free disk space there, or select an engine with a larger disk with --engine.';
 
