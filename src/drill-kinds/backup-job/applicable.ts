@@ -33,7 +33,11 @@ const BY_RUNBOOK = {
 };
 
 export const CASES: Readonly<Record<FailureName, (drill: JobDrill) => Applicable>> = {
-  'total-loss': () => [{ label: 'loss of every node after the backup job', failure: totalLoss }],
+  // Network storage is lost too, because nothing else would test its backup.
+  'total-loss'({ layout }) {
+    const lost = layout.onDisks.length < layout.mounts.length ? ' and of the network storage' : '';
+    return [{ label: `loss of every node${lost} after the backup job`, failure: totalLoss }];
+  },
 
   'data-node-lost': (drill) =>
     lacksDataNode(drill) ??

@@ -9,7 +9,7 @@ import { homeOf } from '../../pipeline/deploy/session.ts';
 import type { Names } from '../../pipeline/destroy/objects.ts';
 import type { Targets } from '../../pipeline/destroy/targets.ts';
 import { minutes } from '../../support/clock.ts';
-import { groupsOf, joinGroups } from './layout.ts';
+import { groupsOf, joinGroups, targetsOnDisks } from './layout.ts';
 import type { Recovery } from './recovery/recovery.ts';
 import { removeData, removeStacks } from './remove-data.ts';
 
@@ -45,12 +45,10 @@ export class DrilledApp extends RunningApp {
     return session.nodes.homes.get(fullName) ?? homeOf(session, []).name;
   }
 
-  /** Returns the targets whose data is on these nodes. */
+  /** Returns the targets whose data is on the disks of these nodes, and not on network storage. */
   targetsOn(nodes: Targets): string[] {
-    const names = new Set(
-      [nodes].flat().map((one: Node | string) => (typeof one === 'string' ? one : one.name)),
-    );
-    return this.#recovery.drill.layout.groups.flatMap((group) => (names.has(group.node) ? group.names : []));
+    const names = [nodes].flat().map((one: Node | string) => (typeof one === 'string' ? one : one.name));
+    return targetsOnDisks(this.#recovery.drill.layout, names);
   }
 
   /** A disaster: removes the volumes of the targets with their containers, and empties their bind mounts. @throws DrillError `usage` */

@@ -27,6 +27,8 @@ export interface Layout {
   readonly groups: readonly TargetGroup[];
   /** The mounts with data, whether or not they have a restore target. */
   readonly mounts: readonly DataMount[];
+  /** Those of `mounts` that are on the disk of a node, and not on network storage. */
+  readonly onDisks: readonly DataMount[];
   /** The nodes whose disks have data. */
   readonly dataNodes: readonly string[];
 }
@@ -54,7 +56,7 @@ export function findLayout(read: ReadDrill, written: readonly string[], all: rea
   const onDisks = mounts.filter(({ source }) => !isNetworkVolume(stacks, source));
   const withData = new Set(onDisks.map(({ place }) => homeOf([place.service.fullName])));
   const dataNodes = nodes.nodes.map(({ name }) => name).filter((name) => withData.has(name));
-  return { groups: single.reduce(addToGroups, []), mounts, dataNodes };
+  return { groups: single.reduce(addToGroups, []), mounts, onDisks, dataNodes };
 }
 
 const isOfEntry = (target: StoredKind, key: string): boolean =>
@@ -93,6 +95,15 @@ export function groupsOf({ groups }: Layout, names: readonly string[], where: st
       ? suggestNames(unknown, known)
       : 'Single targets can be restored only in a drill without a `runbook`: a runbook restores everything, on empty nodes.',
   );
+}
+
+/** Returns the targets whose data goes with these nodes. Data on network storage stays. */
+export function targetsOnDisks({ groups, mounts, onDisks }: Layout, nodes: readonly string[]): string[] {
+  const survives = (group: TargetGroup): boolean =>
+    group.mounts.some((one) => mounts.includes(one)) && !group.mounts.some((one) => onDisks.includes(one));
+  return groups
+    .filter((group) => nodes.includes(group.node) && !survives(group))
+    .flatMap(({ names }) => names);
 }
 
 /** Returns the targets whose data goes with the containers: it is in an anonymous volume, or in none. */

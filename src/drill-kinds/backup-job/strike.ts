@@ -15,6 +15,7 @@ import { step, withoutFacts } from '../../support/trace.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { DrilledApp } from './drilled-app.ts';
 import type { JobDrill } from './read-job.ts';
+import { keepShares } from './recovery/network-storage.ts';
 import { Recovery } from './recovery/recovery.ts';
 import type { PlannedFailure } from './select-failures.ts';
 import type { TakenBackup } from './take-backup.ts';
@@ -51,7 +52,8 @@ export async function strike(failure: PlannedFailure, context: Context): Promise
     ? { movable: [], saving: [] }
     : await step('prepare the failure', () => prepare(context), { harness: true });
   const containers = isTotal ? [] : await inspectContainers(seeded.session);
-  const recovery = new Recovery(drill, seeded, backup, { containers, recorder });
+  const shares = isTotal ? [] : await keepShares(seeded.session);
+  const recovery = new Recovery(drill, seeded, backup, { containers, shares, recorder });
   const app = new DrilledApp(recovery);
   const aftermath = await failure.failure.disaster(app);
   const damage = hasProof(aftermath)

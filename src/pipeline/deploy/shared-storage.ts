@@ -1,4 +1,5 @@
 // Finds the services that may share data across nodes in production, as over NFS. All storage in the lab is local, so they need one node.
+import { isNetworkStorage } from '../../lab/engine/volume-storage.ts';
 import type { ObjectFacts, StackFacts } from '../../project/compose/facts.ts';
 
 const isLocal = ({ isExternal, driver = 'local', driverOptions }: ObjectFacts): boolean =>
@@ -11,11 +12,15 @@ const volumesNamed = (stacks: readonly StackFacts[], source: string): ObjectFact
 export const isLocalVolume = (stacks: readonly StackFacts[], source: string): boolean =>
   volumesNamed(stacks, source).some(isLocal);
 
-/** Production has one copy of such a volume. Only the lab has one on each node. */
+/** Production has one copy of such a volume, which survives every node. Only the lab has one on each node. */
 export const isNetworkVolume = (stacks: readonly StackFacts[], source: string): boolean =>
-  volumesNamed(stacks, source).some(
-    ({ driver = 'local', driverOptions }) =>
-      driver !== 'local' || /:|^\/\//.test(driverOptions['device'] ?? ''),
+  stacks.some(({ volumes, services }) =>
+    volumes.some(
+      ({ name, fullName, driver, driverOptions }) =>
+        fullName === source &&
+        (isNetworkStorage(driver, driverOptions) ||
+          services.some(({ mounts }) => mounts.some((one) => one.isOfCluster && one.source === name))),
+    ),
   );
 
 /** Returns their full names. Any bind mount, external volume or volume with a driver counts, if two services mount it and one may write. */

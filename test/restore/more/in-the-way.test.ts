@@ -100,6 +100,8 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
       `mkdir -p /srv/nas/{l,u,w}; echo live >/srv/nas/u/1.bin; sed -i 's#uploads: {}#uploads: ${share}#' /srv/shop/compose.yml`,
     );
     await expectRefusal('--set-aside', /refused: volume shop_uploads: has data .*on a share/);
+    await expectRefusal('--only uploads --set-aside', /refused: volume shop_uploads: has data .*on a share/);
+
     const { said } = await machine.ann.sh(`${RESTORE} --dry-run`);
     await machine.ann.ok(/This command deletes it: (.*)/.exec(said)?.[1] ?? 'false');
     await machine.root.ok(`${RESTORE} --yes; diff -r /mnt/production/uploads /srv/nas/u`);

@@ -12,6 +12,7 @@ import { joinGroups, type TargetGroup } from '../layout.ts';
 import type { JobDrill } from '../read-job.ts';
 import type { TakenBackup } from '../take-backup.ts';
 import { restoreCommand } from './existing-deployment.ts';
+import { attachShares, type Share } from './network-storage.ts';
 import { prepareReplacements, replaceNodes } from './replace-nodes.ts';
 import { restoreAll, type RestoredWhole } from './restore-all.ts';
 import { type RestoredGroup, restoreGroup } from './restore-group.ts';
@@ -28,6 +29,7 @@ export class Recovery {
   whole: RestoredWhole | undefined;
   readonly groups: RestoredGroup[] = [];
   readonly #seeded: Seeded;
+  readonly #shares: readonly Share[];
   readonly #recorder: RestoreRecorder;
   /** The ids of the nodes that have what the lab adds to a node. */
   readonly #prepared: Set<string>;
@@ -36,13 +38,17 @@ export class Recovery {
     drill: JobDrill,
     seeded: Seeded,
     backup: TakenBackup,
-    parts: Pick<Recovery, 'containers'> & { readonly recorder: RestoreRecorder },
+    parts: Pick<Recovery, 'containers'> & {
+      readonly shares: readonly Share[];
+      readonly recorder: RestoreRecorder;
+    },
   ) {
     this.drill = drill;
     this.backup = backup;
     this.containers = parts.containers;
     this.session = seeded.session;
     this.#seeded = seeded;
+    this.#shares = parts.shares;
     this.#recorder = parts.recorder;
     this.#prepared = new Set(seeded.session.swarm.nodes.map(({ id }) => id));
   }
@@ -55,13 +61,14 @@ export class Recovery {
     else await replaceNodes(this.session);
   }
 
-  /** Gives new nodes their bind mounts, whoever has started them. */
+  /** Gives new nodes their bind mounts and their network storage, whoever has started them. */
   async prepareNodes(): Promise<void> {
     const added = this.session.swarm.nodes.filter(({ id }) => !this.#prepared.has(id));
     if (added.length === 0) return;
-    await this.#recorder.pause('prepare the new nodes', () =>
-      prepareReplacements(this.session, added, this.backup),
-    );
+    await this.#recorder.pause('prepare the new nodes', async () => {
+      await prepareReplacements(this.session, added, this.backup);
+      for (const node of added) await attachShares(this.session, node, this.#shares);
+    });
     for (const { id } of added) this.#prepared.add(id);
   }
 

@@ -40,6 +40,8 @@ interface NodeParts {
   readonly id: string;
   /** The lab's engine, which runs that container. */
   readonly outer: Engine;
+  /** See `beforeDiskRemoval`. */
+  readonly onDiskRemoval?: readonly (() => Promise<void>)[];
 }
 
 /** What a node has whether it runs or not. */
@@ -65,12 +67,18 @@ class AnyNode {
 
   /** Cuts the power, and removes the disk. */
   async destroy(): Promise<void> {
-    const { outer, spec, id } = this.parts;
+    const { outer, spec, id, onDiskRemoval = [] } = this.parts;
     await step(`destroy ${spec.name}`, async () => {
       await outer.containers.remove(id);
+      for (const read of onDiskRemoval) await read();
       await outer.volumes.remove(spec.volume, { force: true });
     });
     this.#isDestroyed = true;
+  }
+
+  /** @internal Has `destroy` call `read` when the power is cut and the disk is still there. */
+  beforeDiskRemoval(read: () => Promise<void>): void {
+    this.parts = { ...this.parts, onDiskRemoval: [...(this.parts.onDiskRemoval ?? []), read] };
   }
 
   get isDestroyed(): boolean {
@@ -212,7 +220,7 @@ export class StoppedNode extends AnyNode {
     return step(`install engine ${engineVersion} on ${this.name}`, async () => {
       await outer.containers.remove(this.id, { keepVolumes: true });
       const id = await outer.containers.create(container);
-      return new StoppedNode({ lab, spec, id, outer });
+      return new StoppedNode({ ...this.parts, spec, id });
     });
   }
 

@@ -1,0 +1,44 @@
+// Data on network storage survives the loss of a node: the drill does not restore it, and no command of the report does.
+import { expect } from 'vitest';
+import { changing, type Expected, green, on, type Stack, testVariants } from './support/variants.ts';
+
+const NFS = { driver_opts: { type: 'nfs', o: 'addr=nas.example,rw', device: ':/export' } };
+const CIFS = { driver_opts: { type: 'cifs', device: '//nas.example/shop' } };
+const PLUGIN = { driver: 'rclone' };
+const TWO_NODES = { managers: 1, workers: 1 };
+
+/** In the order of the example: the database, then the uploads. */
+const storing =
+  (...definitions: readonly object[]) =>
+  ({ volumes }: Stack): void => {
+    for (const [index, name] of Object.keys(volumes).slice(0, 2).entries())
+      volumes[name] = definitions[index];
+  };
+
+const restoring = (...targets: string[]): Expected => ({
+  verdict: 'recovered',
+  more(report) {
+    green(...targets).more?.(report);
+    expect(JSON.stringify(report).match(/(?<=--only )\w+/g) ?? []).toEqual(targets);
+  },
+});
+
+await testVariants({
+  'uploads-on-nfs': {
+    stack: storing({}, NFS),
+    fields: { nodes: TWO_NODES, disaster: 'data-node-lost' },
+    expected: { '.data-node-lost.manager-1': restoring('db') },
+  },
+  // The database recovers from its crash on the new node.
+  'all-shared': {
+    stack(stack) {
+      storing(PLUGIN, CIFS)(stack);
+      const worker = on('node.role == worker');
+      changing({ db: worker, web: worker, backup: worker })(stack);
+    },
+    fields: { nodes: TWO_NODES },
+    code: `disaster: (app) => lib.disasters.destroyNodes(app.swarm, app.nodeOf('db')),
+      async recover(app) { await lib.recoveries.replaceLostNodes(app.swarm); await app.restore(app.targetsOn(app.nodeOf('db'))); }`,
+    expected: { '': restoring() },
+  },
+});
