@@ -290,7 +290,8 @@ test('a script that asks brings the pages back, and the report has each of its l
 });
 
 test('the recorded plan says which procedure was rehearsed', () => {
-  const digest = sha256(script());
+  const digest = reports.script.runbooks?.[0]?.digest;
+  expect(written, 'it would confirm a guessed password').not.toContain(sha256(script()));
   const planned = new RegExp(`"runbook":\\{"file":"[^"]*script.sh","sha256":"${digest}"\\}`);
   expect(planned.test(written)).toBe(true);
 });
