@@ -116,7 +116,7 @@ export async function requireAlone(machine: Machine): Promise<string | undefined
 const busy = (machine: Machine): Error =>
   labFailure(`another restore of ${machine.subject} is already running on ${machine.name}`, {
     code: 'busy',
-    hint: `Wait until that restore ends. If it was started from another computer that has since gone down, remove its leftover container from ${machine.name}: \`${dockerOn(machine, 'rm', '--force', helperName(machine))}\`.`,
+    hint: `Wait until that restore ends. If it was started from another computer or container that has since gone down, remove its leftover container from ${machine.name}: \`${dockerOn(machine, 'rm', '--force', helperName(machine))}\`.`,
   });
 
 const removeOwn = ({ engine, subject }: Machine, isMeant: (id: string) => boolean): Promise<true> =>
