@@ -2,6 +2,8 @@
 import { closeSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { monotonic, utcNow } from '../support/clock.ts';
+import { withoutSecrets } from '../support/redaction/names.ts';
+import { redactAssignments, redactPasswords } from '../support/redaction/passwords.ts';
 import type { StepOptions, TraceSink } from '../support/trace.ts';
 import type { JournalEvent } from './events.ts';
 import { rewordEvent } from './reword-event.ts';
@@ -94,7 +96,10 @@ export class Journal implements TraceSink, Disposable {
       name,
       harness,
       ...(operation && { operation }),
-      ...(command && { command }),
+      // A TypeScript drill writes its own commands, and may put a password into one.
+      ...(command && {
+        command: { ...command, line: redactAssignments(redactPasswords(withoutSecrets(command.line))) },
+      }),
       at: utcNow(),
     });
   }

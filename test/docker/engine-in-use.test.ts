@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { ensureImage, toolsRecipe } from '../../src/lab/image/images.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
@@ -12,6 +12,7 @@ import { waitUntil } from '../../src/support/poll.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { DockerHost, USER } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';
+import { ROOT as CLONE } from '../support/program.ts';
 
 /** Only the engine has this image. */
 const WEB = 'shop/web:local';
@@ -66,12 +67,15 @@ describe(
     };
     const reportsOf = (isRoot: boolean) => ['--reports', isRoot ? 'reports-of-root' : 'reports'];
 
+    const onHost = (script: string) =>
+      host.succeed(`export DOCKER_HOST=unix:///run/lab/docker.sock; ${script}`);
+
     /** Also fails if something was created and removed again. */
     async function expectUnchanged(work: () => Promise<void>): Promise<void> {
       const [before, since] = [await host.contents(), Date.now() / 1000];
       await work();
       expect(await host.contents()).toEqual(before);
-      const events = await host.succeed(
+      const events = await onHost(
         `docker events --since ${since} --until ${Date.now() / 1000} --format '{{.Action}}'`,
       );
       // `docker save` only reads.
@@ -96,6 +100,27 @@ describe(
       },
     );
 
+    test('does not count the container that it runs in, even without a label', async () => {
+      const docker = (...args: string[]) => execa('docker', ['--host', host.address, ...args]);
+      const socket = ['--volume', '/run/lab/docker.sock:/var/run/docker.sock'];
+      await docker('run', '--detach', '--name', 'job', ...socket, WEB, 'sleep', 'infinity');
+      onTestFinished(async () => {
+        await docker('rm', '--force', 'job');
+      });
+      await docker('cp', '--follow-link', process.execPath, 'job:/node');
+      for (const name of ['package.json', 'dist', 'node_modules'])
+        await docker('cp', join(CLONE, name), 'job:/opt');
+      const inside = await docker(
+        'exec',
+        'job',
+        'sh',
+        '-c',
+        '/node /opt/dist/cli/main.js doctor --offline || true',
+      );
+      expect(inside.stdout).toMatch(/ok +Docker engine: [^\n]* at unix:\/\/\/var\/run\/docker.sock\n/);
+      expect((await host.swarmDrill(['doctor'])).stdout).toContain('it has the container "job"');
+    });
+
     describe.for([
       [
         'runs a project',
@@ -107,7 +132,7 @@ describe(
       ],
     ] as const)('whose engine %s', ([state, setUp]) => {
       beforeAll(async () => {
-        await host.succeed(setUp);
+        await onHost(setUp);
       }, 60_000);
 
       const REFUSED = [

@@ -35,6 +35,17 @@ test('records the command of a step, and none where there is none', async () => 
   expect(steps[1]).not.toHaveProperty('command');
 });
 
+test('records no password in the command of a step', async () => {
+  const line =
+    'docker service update --env-add DB_PASSWORD=hunter2 --env-add DB=postgres://shop:hunter3@db/shop web';
+  const steps = await journalOf(() =>
+    step('update', () => undefined, { command: { on: 'manager-1', line } }),
+  );
+  expect(steps[0]?.command?.line).toBe(
+    'docker service update --env-add DB_PASSWORD=… --env-add DB=postgres://shop@db/shop web',
+  );
+});
+
 test.for([
   ['done', { done: true }],
   ['given up', { giveUp: 'it is gone' }],
