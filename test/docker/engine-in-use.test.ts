@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
+import { findCompose } from '../../src/lab/compose-program.ts';
 import { ensureImage, toolsRecipe } from '../../src/lab/image/images.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import { seconds } from '../../src/support/clock.ts';
@@ -17,7 +18,11 @@ import { ROOT as CLONE } from '../support/program.ts';
 /** Only the engine has this image. */
 const WEB = 'shop/web:local';
 const SERVICES = { web: { image: WEB, command: ['sleep', 'infinity'], volumes: ['files:/files'] } };
-const STORED = { from: { directory: '../backup' }, restore: { files: { files: '/files' } } };
+const STORED = {
+  from: { directory: '../backup' },
+  restore: { files: { files: '/files' } },
+  expect: [{ command: 'ls /files | wc -l', in: 'web', 'at-least': 1 }],
+};
 const FILES = {
   'shop.sql': dumpOfShop(),
   'backup/files/a.txt': 'one\n',
@@ -50,6 +55,9 @@ describe(
       const docker = ['--config', join(host.home, 'with-context'), 'context'];
       await execa('docker', [...docker, 'create', 'shop', '--docker', `host=${host.address}`]);
       await execa('docker', [...docker, 'use', 'shop']);
+      const [compose = ''] = await findCompose();
+      if (compose !== 'docker')
+        await execa('install', ['-D', compose, join(host.home, 'bin/docker-compose')]);
       await execa('chown', ['--recursive', `${USER}:${USER}`, host.home]);
       expect(await host.swarmDrill(['init', '--example'])).toMatchObject({ exitCode: 0 });
     }, 180_000);
@@ -63,7 +71,11 @@ describe(
         DOCKER_HOST: { DOCKER_HOST: host.address },
         DOCKER_CONTEXT: { DOCKER_CONFIG, DOCKER_CONTEXT: 'shop' },
       }[way];
-      return { ...(isRoot && ROOT), env: { ...(isRoot && ROOT.env), CI: 'true', ...env } };
+      return {
+        programs: `${host.home}/bin:/usr/bin:/bin`,
+        ...(isRoot && ROOT),
+        env: { ...(isRoot && ROOT.env), CI: 'true', ...env },
+      };
     };
     const reportsOf = (isRoot: boolean) => ['--reports', isRoot ? 'reports-of-root' : 'reports'];
 

@@ -1,10 +1,9 @@
 // Where a private key is kept that was asked for inside a repository: under the same path, in the user's configuration directory.
 import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { settingsDirectory } from '../../support/settings-directory.ts';
 
-export const keysDirectory = (): string =>
-  join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'swarm-drill', 'keys');
+export const keysDirectory = (): string => join(settingsDirectory(), 'keys');
 
 /** With the whole path, the keys of two projects may have the same name. */
 export const placeOutside = (file: string): string => join(keysDirectory(), resolve(file));
