@@ -1,5 +1,6 @@
 // Puts a backup in the place of the swarm directory, one step at a time; undo.ts undoes each of them.
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import { DrillError, finding, wordsOf } from '../support/errors.ts';
 import { runLinked } from '../support/program/linked-streams.ts';
@@ -12,7 +13,7 @@ import { type Manager, START_ENGINE, STOP_ENGINE } from './engine/manager.ts';
 import { ENGINE_STATE, isExpired, NODE_CERTIFICATE, NODE_KEY, SWARM } from './file/node-key.ts';
 import { waitUntilManaging } from './engine/probe.ts';
 import { unlockSwarm } from './engine/unlock.ts';
-import type { Manifest } from './file/manifest.ts';
+import type { FileFact, Manifest } from './file/manifest.ts';
 import { renewPrivateKey } from './autolock/renew-key.ts';
 import { proveLocked, sealAgain } from './autolock/seal-again.ts';
 import { unsealKeyFile } from './autolock/unseal.ts';
@@ -20,7 +21,15 @@ import { readSwarmFile } from './file/read.ts';
 import { addEntry } from './file/write.ts';
 import { type RestoreOperation, writeIntentLog } from './intent-log.ts';
 import { restoreSnapshotInterval } from './raft-snapshot.ts';
+import { isRaftFile, withNodesPaused } from './raft/pause-nodes.ts';
+import { factOf, type SwarmFile } from './file/entries.ts';
+import { pauseNodes } from './running/paused-nodes.ts';
 import type { OpenableFile, RestoreStrategy } from './preflight/restore.ts';
+
+interface StartOptions {
+  /** The nodes take no task until they are resumed. */
+  readonly pausesNodes?: boolean;
+}
 
 /** Unpacks the copy while the engine still runs: a full disk, or a file that has changed since it was checked, does no harm. */
 export async function unpackToStaging(
@@ -28,17 +37,32 @@ export async function unpackToStaging(
   { source, openWith }: OpenableFile,
   staging: string,
   strategy: RestoreStrategy,
+  { pausesNodes = false }: StartOptions = {},
 ): Promise<void> {
   const packed = pack();
   await runLinked(
     async (signal) => {
       signal.addEventListener('abort', () => packed.destroy(signal.reason as Error));
-      await readSwarmFile(source, openWith, async (fact, content) => {
+      const add = (fact: FileFact, content: Parameters<typeof addEntry>[3]): Promise<void> =>
+        addEntry(packed, fact, fact.path.replace(SWARM, staging), content, signal);
+      const raft: SwarmFile[] = [];
+      let nodeKey = Buffer.alloc(0);
+      const { node } = await readSwarmFile(source, openWith, async (fact, content) => {
         // With this file an engine first looks for its peers; a forced initialisation writes it again.
         if (fact.path === ENGINE_STATE && strategy.by !== 'unlock key') {
           for await (const _chunk of content);
-        } else await addEntry(packed, fact, fact.path.replace(SWARM, staging), content, signal);
+        } else if (pausesNodes && isRaftFile(fact.path)) raft.push({ ...fact, bytes: await buffer(content) });
+        else if (fact.path === NODE_KEY) await add(fact, [(nodeKey = await buffer(content))]);
+        else await add(fact, content);
       });
+      const unlockKey = 'unlockKey' in strategy ? strategy.unlockKey : '';
+      // The engine decides whether it can use files that can't be changed here. `restartSwarm` then pauses the nodes.
+      const paused = pausesNodes
+        ? await withNodesPaused(raft, { self: node.id, nodeKey: String(nodeKey), unlockKey }).catch(
+            () => raft,
+          )
+        : [];
+      for (const file of paused) await add(factOf(file), [file.bytes]);
       packed.finalize();
     },
     () => manager.root.unpack(staging, Readable.from(packed)),
@@ -118,7 +142,7 @@ export async function restartSwarm(
   manager: Manager,
   { init, node, raftIndex }: Manifest,
   strategy: RestoreStrategy,
-  onStart?: () => Promise<void>,
+  { pausesNodes = false }: StartOptions = {},
 ): Promise<string | undefined> {
   await requireDataRoot(manager);
   // A forced initialisation sets autolock to what its request says. While it is on, the manager seals its key file at once, with the
@@ -150,7 +174,7 @@ export async function restartSwarm(
       },
       operatorCommand(manager, forceCommand(request)),
     );
-  await onStart?.();
+  if (pausesNodes) await pauseNodes(manager.engine, node.id);
   await step('wait for the manager', () => waitUntilManaging(manager, node.id));
   // One that has expired is renewed only now, in the background; a restart before that would fail (swarmkit, ca/renewer.go).
   await step('wait for a valid certificate', () => waitForCertificate(manager));

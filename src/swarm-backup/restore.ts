@@ -9,6 +9,9 @@ import {
   type RestoredSwarm,
   startContainers,
 } from './running/containers.ts';
+import { holdBack } from './running/hold-back.ts';
+import type { VolumesHere } from './running/local-volumes.ts';
+import { isPaused } from './running/paused-nodes.ts';
 import { unpinServices } from './running/pin.ts';
 import { awaitServices, lookAtServices } from './running/restored.ts';
 import { compareWithManifest } from './describe-swarm.ts';
@@ -42,15 +45,20 @@ interface RestoreRequest extends OpenableFile {
    * out, such a file is refused: the key would be lost.
    */
   readonly keepUnlockKey?: ((key: string) => Promise<void>) | undefined;
-  /** Waits until the restored services run. Left out by drills, which first restore nodes and volumes. */
+  /** Accept that the engine drops the settings that only the newer engine of the backup knows. */
+  readonly allowsOlderEngine?: boolean | undefined;
+  /**
+   * Holds back the services that lack their volumes, and waits until the others run. Left out by drills, which first restore nodes and
+   * volumes.
+   */
   readonly awaitsServices?: boolean;
-  /** Is awaited in the first moment of the restored swarm, before it has replaced the tasks that it has lost. */
-  readonly onStart?: () => Promise<void>;
+  /** Leaves the nodes paused from the first moment of the restored swarm, for a caller that holds services back itself. */
+  readonly pausesNodes?: boolean;
 }
 
 export interface RestoreResult {
   readonly manifest: Manifest;
-  /** The file was already restored, and nothing was done. */
+  /** The file was already restored, and was not restored again. */
   readonly alreadyRestored: boolean;
   readonly strategy: RestoreStrategy['by'];
   /** Whether the swarm has a new unlock key, which `keepUnlockKey` was called with. */
@@ -74,7 +82,7 @@ export interface RestoreResult {
  * 1. Undoes an operation that was interrupted, checks every byte of the file, and that this machine may be restored from it.
  * 2. Unpacks the copy next to the swarm directory, stops the engine, exchanges the two, starts the engine.
  * 3. Makes the node a manager again, compares the swarm with the manifest, and starts the containers that ran here and are not tasks.
- * 4. Waits for the services.
+ * 4. Holds back the services that lack their volumes, and waits for the others.
  * @throws DrillError; the old state is back in its place, unless the code is `not-rolled-back` or the message says that the swarm was restored
  */
 export async function restore(manager: Manager, request: RestoreRequest): Promise<RestoreResult> {
@@ -83,7 +91,18 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
   const { manifest, texts } = await step('check the whole file', () => readWholeFile(request));
   const probe = await step('probe the swarm', () => probeSwarm(manager.engine));
   const { restored } = await readIntentLog(root);
-  if (!request.force && restored?.id === manifest.id && isSameManager(probe, manifest))
+  const here = { manifest, before: request.awaitsServices ? await root.list('volumes') : [] };
+  if (!request.force && restored?.id === manifest.id && isSameManager(probe, manifest)) {
+    const since = new Date(restored.at);
+    // Nodes that are still paused show that the command was interrupted before the services could start.
+    const isUnfinished = request.awaitsServices === true && probe.members.some(isPaused);
+    const { notes, ...services } = isUnfinished
+      ? await startServices(manager, request, { ...here, since }, NONE)
+      : {
+          notes: [],
+          waiting: request.awaitsServices ? await lookAtServices(manager, { manifest, since }) : [],
+          failure: undefined,
+        };
     return {
       manifest,
       alreadyRestored: true,
@@ -92,13 +111,11 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
       replaced: undefined,
       previous: (await root.has(restored.previous)) ? `${root.path}/${restored.previous}` : undefined,
       seconds: 0,
-      warnings: recovered?.notes ?? [],
-      recovered: recovered?.what,
-      waiting: request.awaitsServices
-        ? await lookAtServices(manager, { manifest, since: new Date(restored.at) })
-        : [],
-      failure: undefined,
+      warnings: [...(recovered?.notes ?? []), ...notes],
+      recovered: isUnfinished ? 'restore' : recovered?.what,
+      ...services,
     };
+  }
   const strategy = chooseStrategy(manifest, texts, request.unlockKey);
   requireKeeper(strategy, request);
   const {
@@ -112,16 +129,19 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
   });
 
   const operation = newOperation(running);
+  const start = { pausesNodes: request.pausesNodes === true || request.awaitsServices === true };
   let result: Omit<RestoreResult, 'waiting' | 'failure'>;
   let back: BroughtBack;
   const since = new Date();
   try {
     await writeIntentLog(root, { operation });
-    await step('unpack the copy', () => unpackToStaging(manager, request, operation.staging, strategy));
+    await step('unpack the copy', () =>
+      unpackToStaging(manager, request, operation.staging, strategy, start),
+    );
     currentSignal().throwIfAborted();
     const began = monotonic();
     await swapDirectories(manager, operation, strategy);
-    const newUnlockKey = await restartSwarm(manager, manifest, strategy, request.onStart);
+    const newUnlockKey = await restartSwarm(manager, manifest, strategy, start);
     const now = await step('compare with the manifest', () => compareWithManifest(manager, manifest));
     const seconds = monotonic() - began;
     await unpinServices(manager.engine, manifest.pinned);
@@ -150,24 +170,29 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
   } catch (cause) {
     throw await rollBack(manager, cause, probe);
   }
-  const { notes, ...services } = await compareServices(manager, request, { manifest, since }, back);
+  const { notes, ...services } = await startServices(manager, request, { ...here, since }, back);
   return { ...result, ...services, warnings: [...result.warnings, ...notes] };
 }
 
-/** Waits for the services. The restore stays, whatever happens here. @param back the containers that are not tasks */
-async function compareServices(
+const NONE: BroughtBack = { notes: [], missing: [] };
+
+/** Lets the services start that can, and waits for them. The restore stays, whatever happens here. @param back the containers that are not tasks */
+async function startServices(
   manager: Manager,
   { source, awaitsServices }: RestoreRequest,
-  restored: RestoredSwarm,
+  restored: RestoredSwarm & VolumesHere,
   back: BroughtBack,
 ): Promise<Pick<RestoreResult, 'waiting' | 'failure'> & Pick<BroughtBack, 'notes'>> {
   const done = `the swarm was restored from ${source.name}, but`;
   try {
-    const services = awaitsServices ? await awaitServices(manager, restored) : { notes: [], missing: [] };
+    const notes = awaitsServices
+      ? await step('hold back services without data', () => holdBack(manager, restored))
+      : [];
+    const services = awaitsServices ? await awaitServices(manager, restored) : NONE;
     const missing = [...back.missing, ...services.missing];
     const failed = missing.filter(({ first }) => first === undefined);
     return {
-      notes: services.notes,
+      notes: [...notes, ...services.notes],
       waiting: missing.filter(({ first }) => first !== undefined),
       failure: failed.length > 0 ? notBack(`${done} ${manager.name}`, failed) : undefined,
     };
@@ -177,7 +202,7 @@ async function compareServices(
       {
         code: cause instanceof DrillError ? cause.code : 'not-compared',
         cause,
-        hint: 'Check the services with `docker service ls`.',
+        hint: 'Repeat the command. It keeps the restored swarm, and starts the services that have their data.',
       },
     );
   }
@@ -205,7 +230,7 @@ function newOperation(containers: Container[]): RestoreOperation {
   };
 }
 
-const isSameManager = (probe: SwarmProbe, { cluster, node }: Manifest): boolean =>
+const isSameManager = (probe: SwarmProbe, { cluster, node }: Manifest): probe is SwarmProbe & ManagerProbe =>
   probe.state === 'manager' && probe.clusterId === cluster.id && probe.nodeId === node.id;
 
 /** @returns the error to throw: the state that the manager is in now, then the causes */

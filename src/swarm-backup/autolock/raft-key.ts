@@ -1,8 +1,8 @@
 // A raft key in a header of the node key: base64 of a protobuf message, swarmkit's MaybeEncryptedRecord (api/types.proto).
-import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { randomBytes } from 'node:crypto';
 import { secretbox } from '@noble/ciphers/salsa.js';
 import { finding } from '../../support/errors.ts';
-import { parseMessage } from '../raft/message.ts';
+import { encodeMessage, parseMessage } from '../raft/message.ts';
 import { openFernet } from './fernet.ts';
 
 /** Numbers of the message's fields, and of the algorithms in the first one. */
@@ -56,11 +56,23 @@ export function openRecord(bytes: Uint8Array, key: Uint8Array): Uint8Array | und
   }
 }
 
+/** Encrypts `data` with the one of `keys` that opens `other`. @throws Error if none does, or that is encrypted for FIPS mode */
+export function sealLike(other: Uint8Array, data: Uint8Array, keys: readonly Uint8Array[]): Uint8Array {
+  const { algorithm, nonce: usual } = parseRecord(other);
+  const key = keys.find((one) => openRecord(other, one));
+  if (!key || algorithm !== ALGORITHM.naclSecretbox)
+    throw new Error('swarm-drill cannot add to this raft log');
+  const nonce = randomBytes(usual.length);
+  return encodeMessage(
+    [FIELD.algorithm, algorithm],
+    [FIELD.data, secretbox(key, nonce).seal(data)],
+    [FIELD.nonce, nonce],
+  );
+}
+
 /** Returns the header's value for a raft key that is not encrypted: what an engine without autolock writes. */
 export const plainRaftKey = (raftKey: Uint8Array): string =>
-  Buffer.from(new BinaryWriter().tag(FIELD.data, WireType.LengthDelimited).bytes(raftKey).finish()).toString(
-    'base64',
-  );
+  Buffer.from(encodeMessage([FIELD.data, raftKey])).toString('base64');
 
 /** Whether the raft key in a header is encrypted. @throws Error when it is not a record */
 export const isSealedRaftKey = (value: string): boolean =>

@@ -13,6 +13,7 @@ import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 import { type Container, listStoppable } from '../running/containers.ts';
 import { requireAddress } from './address.ts';
+import { requireEngineVersion } from './older-engine.ts';
 import { requireOtherManagersGone } from './other-managers.ts';
 import { requireConsent } from './own-swarm.ts';
 
@@ -101,21 +102,23 @@ interface PreflightOptions {
   readonly knownManagers?: string | undefined;
   readonly yes: boolean;
   readonly addressIsFree?: boolean | undefined;
+  readonly allowsOlderEngine?: boolean | undefined;
 }
 
 /**
  * Other managers are looked for first: what is advised after that would do harm while one of them runs.
- * @throws DrillError `others-alive`, `moved-address`, `address-taken`, `swarm-exists`, `no-swarm-mode`, `unfinished-tasks`
+ * @throws DrillError `others-alive`, `older-engine`, `moved-address`, `address-taken`, `swarm-exists`, `no-swarm-mode`, `unfinished-tasks`
  */
 export async function preflightRestore(
   manager: Manager,
   probe: SwarmProbe,
-  { manifest, knownManagers, yes, addressIsFree }: PreflightOptions,
+  { manifest, knownManagers, yes, addressIsFree, allowsOlderEngine }: PreflightOptions,
 ): Promise<Cleared> {
   requireAlone(manager, probe, manifest.cluster.id);
   const { warnings, isAddressTaken } = await step('look for other managers', () =>
     requireOtherManagersGone(manager, manifest, knownManagers),
   );
+  if (!allowsOlderEngine && probe.state !== 'silent') await requireEngineVersion(manager, manifest);
   await requireAddress(manager, manifest.node, { isTaken: isAddressTaken, addressIsFree });
   const replaced = await requireConsent(manager, probe, { manifest, yes });
   if (probe.state === 'none') await requireSwarmMode(manager);

@@ -1,12 +1,14 @@
 // Reads a copied raft log to its end, without an engine, and refuses what an engine would refuse after a restore (go.etcd.io/etcd,
 // wal/wal.go). The data of entries is encrypted; their numbers, and up to where they count, are not.
 import { checksum } from './checksum.ts';
-import { NotWhole, parseMessage } from './message.ts';
+import { encodeMessage, NotWhole, parseMessage } from './message.ts';
 import type { Snapshot } from './snapshot.ts';
 
 const RECORD = { entry: 2, state: 3, checksum: 4, snapshot: 5 };
-const ENTRY = { index: 3, data: 4 };
-const STATE = { committed: 3 };
+const ENTRY = { type: 1, term: 2, index: 3, data: 4 };
+/** The other types of entries change the members. */
+const NORMAL = 0;
+const STATE = { term: 1, committed: 3 };
 const SNAPSHOT = { index: 1, term: 2 };
 
 /** `<number of the file>-<index of its first entry>.wal`, both hexadecimal. */
@@ -21,6 +23,10 @@ export class RaftLog {
   readonly #snapshot: Pick<Snapshot, 'index' | 'term'>;
   /** Index of the last entry. */
   #last: number;
+  /** The data of the normal entries after the snapshot. */
+  readonly #changes: (Uint8Array | undefined)[] = [];
+  /** The newest record of raft's own state. */
+  #state: Uint8Array = new Uint8Array();
   #continuesSnapshot = false;
   #checksum = 0;
   #file: number | undefined;
@@ -55,6 +61,30 @@ export class RaftLog {
       );
   }
 
+  /** Returns the committed changes of the swarm's objects since the snapshot, encrypted. */
+  changes(): Uint8Array[] {
+    return this.#changes.slice(0, this.committed - this.#snapshot.index).filter((data) => data !== undefined);
+  }
+
+  /** Returns the records that continue the last file with one more committed entry. It replaces those that are not committed. */
+  append(data: Uint8Array): Buffer {
+    const index = this.committed + 1;
+    const term = parseMessage(this.#state).number(STATE.term);
+    const entry = encodeMessage(
+      [ENTRY.type, NORMAL],
+      [ENTRY.term, term],
+      [ENTRY.index, index],
+      [ENTRY.data, data],
+    );
+    // The last value of a field counts.
+    const state = Buffer.concat([this.#state, encodeMessage([STATE.committed, index])]);
+    const ofEntry = checksum(entry, this.#checksum);
+    return Buffer.concat([
+      frame({ type: RECORD.entry, checksum: ofEntry, content: entry }),
+      frame({ type: RECORD.state, checksum: checksum(state, ofEntry), content: state }),
+    ]);
+  }
+
   /** @returns false for a record whose content is not whole */
   #take({ type, checksum: expected, content }: LogRecord): boolean {
     if (type === RECORD.checksum) {
@@ -65,7 +95,10 @@ export class RaftLog {
     if (checksum(content, this.#checksum) !== expected) return false;
     this.#checksum = expected;
     if (type === RECORD.entry) this.#takeEntry(content);
-    if (type === RECORD.state) this.committed = parseMessage(content).number(STATE.committed);
+    if (type === RECORD.state) {
+      this.#state = content;
+      this.committed = parseMessage(content).number(STATE.committed);
+    }
     if (type === RECORD.snapshot) {
       const found = parseMessage(content);
       const { index, term } = this.#snapshot;
@@ -85,6 +118,7 @@ export class RaftLog {
     this.#last = index;
     const data = entry.bytes(ENTRY.data);
     if (data.length > 0) this.newest = data;
+    this.#changes[index - this.#snapshot.index - 1] = entry.number(ENTRY.type) === NORMAL ? data : undefined;
   }
 }
 
@@ -117,4 +151,13 @@ export function recordAt(file: Buffer, at: number): LogRecord | undefined {
     // Its length is written, and its content not yet.
     return undefined;
   }
+}
+
+function frame({ type, checksum, content }: Omit<LogRecord, 'end'>): Buffer {
+  const record = encodeMessage([FIELD.type, type], [FIELD.checksum, checksum], [FIELD.content, content]);
+  const padding = -record.length & 7;
+  const length = Buffer.alloc(LENGTH);
+  length.writeUInt32LE(record.length);
+  if (padding > 0) length.writeUInt8(0x80 | padding, LENGTH - 1);
+  return Buffer.concat([length, record, Buffer.alloc(padding)]);
 }

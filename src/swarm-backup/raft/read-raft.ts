@@ -36,7 +36,7 @@ export async function listRaft(root: ReadableRoot): Promise<RaftPaths> {
 }
 
 /** @throws NotWhole */
-export async function readRaft(root: ReadableRoot, paths: RaftPaths): Promise<ReadRaft> {
+export async function readRaft(root: Pick<ReadableRoot, 'readFiles'>, paths: RaftPaths): Promise<ReadRaft> {
   // Before the log: an engine records a snapshot there, then writes its file, and then removes what is older.
   const snapshots = (await Promise.all(paths.snapshots.map((path) => root.readFiles(path)))).flat();
   const newest = snapshots

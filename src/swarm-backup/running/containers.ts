@@ -14,8 +14,6 @@ export interface RestoredSwarm {
   readonly manifest: Manifest;
   /** When it was restored: what its tasks failed with before does not count. */
   readonly since: Date;
-  /** Whether a person may have repaired something since. */
-  readonly isLater?: boolean;
 }
 
 export interface Container {

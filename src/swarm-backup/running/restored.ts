@@ -4,13 +4,15 @@ import type { Engine } from '../../lab/engine/engine.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { describeMissing, steadyTasks } from '../../lab/swarm/service/convergence.ts';
 import { updateByForce } from '../../lab/swarm/service/edit-service.ts';
+import { withHold } from '../../lab/swarm/service/hold.ts';
 import { permanentErrors } from '../../lab/swarm/service/permanent-errors.ts';
 import { hasLasted, isJob } from '../../lab/swarm/service/steady.ts';
 import { readProgress, type ServiceProgress } from '../../lab/swarm/service/task-progress.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 import { type BroughtBack, type Missing, type RestoredSwarm, TASK_LABEL, waitFor } from './containers.ts';
-import { whyHostName, whyIdle, whyNodes, whyPort, whyVolumes } from './what-comes-first.ts';
+import { whyHostName, whyIdle, whyNodes, whyPaths, whyPort } from './what-comes-first.ts';
+import { whyHeld } from './hold-back.ts';
 import { whyNetworks, whySettings } from './what-the-host-lacks.ts';
 import { afterRollback, hasUnfinishedUpdate } from './unfinished-update.ts';
 
@@ -24,6 +26,7 @@ export async function awaitServices(manager: Manager, restored: RestoredSwarm): 
     for (const one of now.services) {
       const { ID, Spec } = one.service;
       if (notes.has(ID) || !isLeftDown(one) || hasUnfinishedUpdate(one.service)) continue;
+      if (whyHeld(one.service, now.members)) continue;
       await updateByForce(engine, ID);
       const why =
         'has a restart policy that keeps Swarm from starting it again, so the restore forced an update';
@@ -37,7 +40,7 @@ export async function awaitServices(manager: Manager, restored: RestoredSwarm): 
 /** Returns what does not run at this moment, and starts nothing. */
 export async function lookAtServices(manager: Manager, restored: RestoredSwarm): Promise<Missing[]> {
   const now = await readNow(manager.engine, restored.manifest);
-  return listMissing(manager, now, { ...restored, isLater: true }, permanentErrors());
+  return listMissing(manager, now, restored, permanentErrors());
 }
 
 interface RestoredService extends ServiceProgress {
@@ -94,34 +97,41 @@ async function listMissing(
   restored: RestoredSwarm,
   isPermanent: ReturnType<typeof permanentErrors>,
 ): Promise<Missing[]> {
-  const found = services.map(async (one): Promise<Missing | undefined> => {
+  const whyNoNode = async (one: ServiceProgress): Promise<Missing | undefined> =>
+    whyHostName(one, restored.manifest, members) ??
+    whySettings(one, members) ??
+    whyNodes(one, members) ??
+    (await whyNetworks(manager.engine, one, restored.manifest));
+  const found = services.map(async (one): Promise<(Missing | undefined)[]> => {
     const { ID: id, Spec } = one.service;
     const reason = describeMissing(one, isThere);
     // Called at every look: it counts how long a reason lasts.
     const isFinal = isPermanent(Spec.Name, reason);
     // A program that does not find what it needs after the restart runs for a moment, too.
     const runs = steadyTasks(one, isThere).filter(hasLasted).length >= one.wanted;
-    const volumes = await whyVolumes(manager, one, { ...restored, runs });
-    if (runs) return whyIdle(one, one.ran, reason?.reason) ?? volumes;
-    return {
-      id,
-      reason: `service ${reason?.reason ?? `${Spec.Name} has just started`}`,
-      commands: [
-        commandLine(['docker', 'service', 'ps', '--no-trunc', Spec.Name]),
-        commandLine(['docker', 'service', 'update', '--force', Spec.Name]),
-      ],
-      isFinal,
-      ...(whyHostName(one, restored.manifest, members) ??
-        whySettings(one, members) ??
-        whyNodes(one, members) ??
-        (await whyNetworks(manager.engine, one, restored.manifest)) ??
-        (await whyPort(manager.engine, one, restored)) ??
-        volumes),
-    };
+    const held = whyHeld(one.service, members);
+    if (held) {
+      const released = { ...one, due: [], service: { ...one.service, Spec: withHold(Spec, false) } };
+      return [await whyNoNode(released), held];
+    }
+    if (runs) return [whyIdle(one, one.ran, reason?.reason)];
+    return [
+      {
+        id,
+        reason: `service ${reason?.reason ?? `${Spec.Name} has just started`}`,
+        commands: [
+          commandLine(['docker', 'service', 'ps', '--no-trunc', Spec.Name]),
+          commandLine(['docker', 'service', 'update', '--force', Spec.Name]),
+        ],
+        isFinal,
+        ...((await whyNoNode(one)) ??
+          (await whyPort(manager.engine, one, restored)) ??
+          whyPaths(one, restored)),
+      },
+    ];
   });
   const missing = await Promise.all(found);
-  return services.flatMap(({ service }, index) => {
-    const one = missing[index];
-    return one ? afterRollback(one, service) : [];
-  });
+  return services.flatMap(({ service }, index) =>
+    (missing[index] ?? []).flatMap((one) => (one ? afterRollback(one, service) : [])),
+  );
 }

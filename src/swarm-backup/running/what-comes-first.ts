@@ -1,12 +1,10 @@
 // Why a restored service can't run yet, or not as it did, although the restore is complete: and what a person does first.
-import type { Member, ServiceSpec, TaskInspection, VolumeInspection } from '../../lab/engine/api.ts';
+import type { Member, ServiceSpec, TaskInspection } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
-import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import type { ServiceProgress } from '../../lab/swarm/service/task-progress.ts';
 import { eligibleNodes } from '../../lab/swarm/service/placement.ts';
 import { timeOf } from '../../lab/swarm/service/steady.ts';
-import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 import { type Missing, type RestoredSwarm, TASK_LABEL } from './containers.ts';
 
@@ -137,76 +135,18 @@ export async function whyPort(
 const TAKEN =
   /(?:Bind for|host port for|listen \w+) \S*?:(\d+)\b.*(?:port is already allocated|address already in use)/i;
 
-/**
- * Volumes that the service got anew, and paths that are not there: their data is restored next.
- * @param runs whether the service runs all the same; if not, the data counts only when its program failed
- */
-export async function whyVolumes(
-  manager: Pick<Manager, 'engine' | 'root'>,
-  { service, tasks }: ServiceProgress,
-  { runs, ...restored }: RestoredSwarm & { readonly runs: boolean },
-): Promise<Missing | undefined> {
+/** Paths of the host that are not there. Swarm starts no task without them. */
+export function whyPaths({ service, tasks }: ServiceProgress, { since }: RestoredSwarm): Missing | undefined {
   const { Name } = service.Spec;
-  const errors = errorsSince(restored.since, tasks);
-  const paths = errors.flatMap((error) => NO_PATH.exec(error)?.slice(1).filter(Boolean) ?? []);
-  const needsVolumes = runs || errors.some((error) => /non-zero exit|unhealthy/.test(error));
-  const volumes = needsVolumes ? await volumesWithoutData(manager, { service, tasks }, restored) : [];
-  const places = [...new Set([...(runs ? [] : paths), ...volumes])].join(', ');
-  if (places === '') return undefined;
+  const paths = errorsSince(since, tasks).flatMap(
+    (error) => NO_PATH.exec(error)?.slice(1).filter(Boolean) ?? [],
+  );
+  if (paths.length === 0) return undefined;
   return {
     id: service.ID,
-    reason: `service ${Name} ${runs ? 'runs' : 'does not run'} without its data (${places})`,
+    reason: `service ${Name} does not run without its data (${[...new Set(paths)].join(', ')})`,
     first: 'restore the data, then start the service again',
     commands: [commandLine(['docker', 'service', 'update', '--force', Name])],
     isFinal: true,
   };
-}
-
-/** Of the local driver: the data is on another machine, or in memory and lost with each task. */
-const ELSEWHERE = /^(nfs|cifs|smb|ceph|gluster|tmpfs)/;
-
-/** Whether the data of a volume is on the disk of its node. */
-const isLocalData = ({ Driver, Options }: VolumeInspection): boolean =>
-  Driver === 'local' && !ELSEWHERE.test(Options?.['type'] ?? '');
-
-/**
- * Names of its volumes that are newer than the backup. Once somebody has updated the service, as they are told to when the data is restored,
- * only one that is still empty counts.
- */
-async function volumesWithoutData(
-  { engine, root }: Pick<Manager, 'engine' | 'root'>,
-  { service, tasks }: Pick<ServiceProgress, 'service' | 'tasks'>,
-  { manifest, isLater = false }: RestoredSwarm,
-): Promise<string[]> {
-  const names = await volumesOf(engine, service, tasks);
-  const lacksData = async (volume: VolumeInspection): Promise<boolean> => {
-    // The engine leaves out the fraction of a second.
-    const created = Date.parse(volume.CreatedAt ?? '') + 1000;
-    if (!isLocalData(volume) || !(created > Date.parse(manifest.createdAt))) return false;
-    const { UpdatedAt = '' } = service as { readonly UpdatedAt?: string };
-    const isUpdated = isLater && Date.parse(UpdatedAt) > created;
-    return !isUpdated || (await root.list(`volumes/${volume.Name}/_data`)).length === 0;
-  };
-  const found = names.map(async (name) => {
-    const volume = await ignoreNotFound(engine.volumes.inspect(name));
-    return volume && (await lacksData(volume)) ? [name] : [];
-  });
-  return (await Promise.all(found)).flat();
-}
-
-/** A name such as `files-{{.Task.Slot}}` is another volume for each task: its container knows which. */
-async function volumesOf(
-  { containers }: Manager['engine'],
-  { Spec }: ServiceProgress['service'],
-  tasks: readonly TaskInspection[],
-): Promise<string[]> {
-  const mounts = (Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).filter(({ Type }) => Type === 'volume');
-  const names = mounts.flatMap(({ Source }) => Source || []);
-  if (!names.some((name) => name.includes('{{'))) return names;
-  const own = tasks.map(async ({ Status }) => {
-    const id = Status.ContainerStatus?.ContainerID;
-    const container = id ? await ignoreNotFound(containers.inspect(id)) : undefined;
-    return (container?.Mounts ?? []).flatMap(({ Type, Name }) => (Type === 'volume' && Name ? [Name] : []));
-  });
-  return [...new Set((await Promise.all(own)).flat())];
 }

@@ -76,11 +76,11 @@ test('names the service that is down, and what comes before the others', async (
   });
   const waiting = json['waiting'] as readonly Waiting[];
   expect(waiting.map(({ reason }) => reason).toSorted()).toEqual([
-    'service db does not run without its data (ledger)',
+    'service db is held back, so that it does not start without its data (ledger)',
     'service far is eligible for nodes that have not rejoined the swarm (worker-1)',
     'service idle has 0 replicas',
     'service migrate has finished',
-    'service uploads runs without its data (uploads)',
+    'service uploads is held back, so that it does not start without its data (uploads)',
   ]);
 
   await docker('tag', image, 'shop/web:1');

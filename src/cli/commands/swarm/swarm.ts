@@ -23,6 +23,7 @@ interface RestoreOptions extends CommonOptions, OpeningOptions {
   readonly yes?: boolean;
   readonly force?: boolean;
   readonly addressIsFree?: boolean;
+  readonly allowOlderEngine?: boolean;
   readonly newUnlockKeyFile?: string;
 }
 
@@ -103,6 +104,10 @@ const restoreCommand = new Command('restore')
     '--address-is-free',
     'assert that no other machine has the address of the manager, even if the network answers for it',
   )
+  .option(
+    '--allow-older-engine',
+    'restore on an older Docker version, which drops the settings it does not know',
+  )
   .option('--identity-file <file>', 'decrypt the backup with an age identity in this file')
   .option('--passphrase-file <file>', 'decrypt the backup with the passphrase in this file')
   .addOption(passphraseFdOption())
@@ -132,6 +137,7 @@ const restoreCommand = new Command('restore')
           yes,
           force,
           addressIsFree: options.addressIsFree,
+          allowsOlderEngine: options.allowOlderEngine,
           unlockKey,
           keepUnlockKey,
           awaitsServices: true,

@@ -18,7 +18,7 @@ import {
   requireKeeper,
 } from '../../../swarm-backup/preflight/restore.ts';
 import { restore } from '../../../swarm-backup/restore.ts';
-import { isPaused, PAUSED, pauseNodes, resumeNodes } from '../../../swarm-backup/running/paused-nodes.ts';
+import { isPaused, PAUSED, resumeNodes } from '../../../swarm-backup/running/paused-nodes.ts';
 import { holdService } from '../../../lab/swarm/service/hold.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
 import { allServices, type Job } from '../plan/job.ts';
@@ -91,7 +91,7 @@ export async function restoreState(
         ...options,
         yes: false,
         force: false,
-        onStart: () => pauseNodes(engine, self),
+        pausesNodes: true,
       }),
     ).catch((error: unknown) => {
       throw withoutYes(error);

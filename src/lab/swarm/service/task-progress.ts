@@ -64,7 +64,7 @@ const belongsToNow = (
 ): boolean =>
   DesiredState !== 'remove' && (JobStatus?.JobIteration?.Index ?? 0) === (JobIteration?.Index ?? 0);
 
-function newestPerSlot(tasks: readonly TaskInspection[], byNode: boolean): TaskInspection[] {
+export function newestPerSlot(tasks: readonly TaskInspection[], byNode: boolean): TaskInspection[] {
   const newest = new Map<string, TaskInspection>();
   for (const task of tasks) {
     const slot = byNode ? (task.NodeID ?? '') : String(task.Slot ?? 0);

@@ -55,6 +55,7 @@ export async function restoreSwarm(
       keepUnlockKey: async () => {},
       yes: false,
       force: false,
+      allowsOlderEngine: true,
     }),
   );
   onArtifact({

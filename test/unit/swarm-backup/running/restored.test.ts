@@ -5,11 +5,11 @@ import type {
   ServiceInspection,
   ServiceSpec,
   TaskInspection,
-  VolumeInspection,
 } from '../../../../src/lab/engine/api.ts';
 import type { Engine } from '../../../../src/lab/engine/engine.ts';
 import { EngineError } from '../../../../src/lab/engine/errors.ts';
-import type { DataRoot, Manager } from '../../../../src/swarm-backup/engine/manager.ts';
+import type { Manager } from '../../../../src/swarm-backup/engine/manager.ts';
+import { startConstraint } from '../../../../src/lab/swarm/service/hold.ts';
 import { TASK_LABEL } from '../../../../src/swarm-backup/running/containers.ts';
 import { lookAtServices } from '../../../../src/swarm-backup/running/restored.ts';
 import { sampleManifest } from '../../../support/swarm-manifest.ts';
@@ -30,11 +30,6 @@ interface Now {
   readonly constraints?: readonly string[];
   readonly mounts?: readonly { readonly Type: string; readonly Source: string }[];
   readonly needs?: Partial<ServiceSpec['TaskTemplate']>;
-  /** Age of the volume `data` in seconds. */
-  readonly volume?: number;
-  readonly isEmpty?: boolean;
-  /** When somebody updated the service, in seconds before now. */
-  readonly updated?: number;
   /** Host name of the manager in the backup. */
   readonly name?: string;
   /** How many tasks ran when the backup was made; left out by older files. */
@@ -45,9 +40,8 @@ interface Now {
 
 async function look(now: Now) {
   const { state = 'running', error, on = HERE, other = 'down', constraints = [], mounts = [] } = now;
-  const service: ServiceInspection & { UpdatedAt: string } = {
+  const service: ServiceInspection = {
     ID: 's1',
-    UpdatedAt: ago(now.updated ?? 3600),
     Version: { Index: 1 },
     ...(now.update !== undefined && { UpdateStatus: { State: now.update } }),
     Spec: {
@@ -84,14 +78,6 @@ async function look(now: Now) {
     Description: { Hostname },
     Status: { State },
   });
-  const volume: VolumeInspection = {
-    Name: 'data',
-    Driver: 'local',
-    Mountpoint: '/',
-    CreatedAt: ago(now.volume ?? 3600),
-    Labels: null,
-    Options: null,
-  };
   const engine = {
     services: { list: async () => [service] },
     tasks: { list: async () => [task] },
@@ -106,7 +92,6 @@ async function look(now: Now) {
         { Labels: { [TASK_LABEL]: 't1' }, Ports: [] },
         { Labels: {}, Names: ['/proxy'], Ports: [{ PublicPort: 8099 }] },
       ],
-      inspect: async () => ({ Mounts: [{ Type: 'volume', Name: 'db-1' }] }),
     },
     networks: {
       async inspect(name: string) {
@@ -114,11 +99,9 @@ async function look(now: Now) {
         return { Name: 'lan', ConfigFrom: { Network: 'lan-config' } };
       },
     },
-    volumes: { inspect: async (name: string) => ({ ...volume, Name: name }) },
   } as unknown as Engine;
-  const root = { list: async () => (now.isEmpty ? [] : ['file']) } as unknown as DataRoot;
   const running = now.ran === undefined ? undefined : [{ id: 's1', running: now.ran, tasks: [] }];
-  const [found, ...more] = await lookAtServices({ engine, root } as Manager, {
+  const [found, ...more] = await lookAtServices({ engine } as Manager, {
     manifest: {
       ...sampleManifest,
       running,
@@ -132,13 +115,13 @@ async function look(now: Now) {
 }
 
 const DATA = [{ Type: 'volume', Source: 'data' }];
+const HELD = { state: 'pending', other: 'ready', mounts: DATA, constraints: [startConstraint('db')] };
 const WORKER = ['node.role==worker'];
 const GPU = { DiscreteResourceSpec: { Kind: 'gpu', Value: 1 } };
 
 test.for<[string, Now]>([
   ['that runs', {}],
   ['that runs with the volume that it had', { mounts: DATA }],
-  ['that was started again with the data that was restored', { mounts: DATA, volume: 20, updated: 5 }],
 ])('is silent about a service %s', async ([, now]) => {
   expect(await look(now)).toBeUndefined();
 });
@@ -193,12 +176,7 @@ test.for<[string, Now, string, boolean]>([
     'have not rejoined the swarm (worker-1)',
     true,
   ],
-  [
-    'a volume that was created anew',
-    { state: 'failed', error: 'task: non-zero exit (3)', mounts: DATA, volume: 10 },
-    'does not run without its data (data)',
-    true,
-  ],
+  ['a volume', HELD, 'db is held back, so that it does not start without its data (data)', true],
   [
     'a path on the host',
     { state: 'rejected', error: 'invalid mount config: bind source path does not exist: /srv/a' },
@@ -225,19 +203,6 @@ test.for<[string, Now, string, boolean]>([
       other: 'ready',
     },
     'db needs port 8099 on its node, but the container proxy is using it',
-    true,
-  ],
-  ['data, although it runs', { mounts: DATA, volume: 10 }, 'runs without its data (data)', true],
-  [
-    'data, although it was started again',
-    { mounts: DATA, volume: 20, updated: 5, isEmpty: true },
-    'runs without its data (data)',
-    true,
-  ],
-  [
-    'the volume of its task',
-    { mounts: [{ Type: 'volume', Source: 'db-{{.Task.Slot}}' }], volume: 10 },
-    'runs without its data (db-1)',
     true,
   ],
   [
@@ -300,7 +265,7 @@ test.for<[string, Now, string, boolean]>([
 
 test.for<[string, Now]>([
   ['that does not run', { state: 'failed', error: 'task: non-zero exit (1)' }],
-  ['without its data', { mounts: DATA, volume: 10 }],
+  ['without its data', { state: 'rejected', error: 'bind source path does not exist: /srv/a' }],
 ])('a service %s is rolled back first only if its update has not ended', async ([, now]) => {
   const changes = async (update: string) =>
     (await look({ ...now, update }))?.commands.filter((one) => !one.includes(' ps '));

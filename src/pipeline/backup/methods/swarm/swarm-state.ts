@@ -151,6 +151,8 @@ async function restoreManager(artifact: ArtifactReader<Metadata>, site: Site): P
         keepUnlockKey: async () => {},
         yes: false,
         force: false,
+        // The checks of the drill show what it drops.
+        allowsOlderEngine: true,
       }),
     // A refused restore leaves a node that has no log and would be in the way of the next one. Others are needed to see what failed.
     async () => ((await empty.isNew()) ? empty.destroy() : undefined),
