@@ -1,6 +1,6 @@
 // Docker Compose on this machine, which reads the files of a project. It needs no engine for that.
 import { explainBreakdown } from '../support/breakdown.ts';
-import { DrillError, labFailure, reasonOf } from '../support/errors.ts';
+import { DrillError, hintOf, labFailure, reasonOf } from '../support/errors.ts';
 import { runProgram } from '../support/program/command.ts';
 import { cached } from './image/cache.mjs';
 import { debianImage, recipeKey } from './image/debian.ts';
@@ -36,7 +36,11 @@ async function lookForCompose(): Promise<Program> {
 /** A program that fails here is not Compose, which has not seen the project yet. */
 function blameLab(cause: unknown): never {
   throw explainBreakdown(
-    labFailure(`Compose could not be installed: ${reasonOf(cause)}`, { code: 'no-compose', cause }),
+    labFailure(`Compose could not be installed: ${reasonOf(cause)}`, {
+      code: 'no-compose',
+      cause,
+      hint: hintOf(cause),
+    }),
   );
 }
 

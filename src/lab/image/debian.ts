@@ -8,6 +8,8 @@ import { DEBIAN_SUITE, debianBase, DPKG_SETTINGS, installMmdebstrap, mmdebstrap,
 import { cached, keyOf } from './cache.mjs';
 import type { ImageRecipe } from '../lab.ts';
 import { progress } from '../progress.mjs';
+import { cachePlace } from '../../support/space/places.ts';
+import { SpaceGuard } from '../../support/space/space-guard.ts';
 import { withCleanup } from '../stopping.ts';
 
 export const suiteOf = ({ debian }: Pick<ImageRecipe, 'debian'>): string => debian.suite ?? DEBIAN_SUITE;
@@ -18,6 +20,7 @@ export const recipeKey = (recipe: ImageRecipe): string => keyOf(DEBIAN_SUITE, DP
 export function debianImage(recipe: ImageRecipe): Promise<string> {
   const name = join('images', `${recipe.role}-${recipeKey(recipe)}.tar`);
   return cached(name, async (path) => {
+    await requireSpace();
     await installBuilder();
     // Ctrl-C reaches mmdebstrap by itself. After another signal the build finishes, because a killed one leaves its mounts.
     await inTurn(() =>
@@ -28,6 +31,16 @@ export function debianImage(recipe: ImageRecipe): Promise<string> {
     );
   });
 }
+
+/** A build can't be stopped halfway, so it starts only with space for the largest image. @throws DrillError `disk-full` */
+async function requireSpace(): Promise<void> {
+  using space = new SpaceGuard(() => {});
+  await space.watch([{ ...cachePlace(), hasNodes: true }]);
+  await space.require({ bytes: LARGEST_IMAGE });
+}
+
+/** In bytes. */
+const LARGEST_IMAGE = 700e6;
 
 /** A build uses one processor and sometimes waits for the network, so one more than there are processors run at a time. */
 let free = availableParallelism() + 1;
