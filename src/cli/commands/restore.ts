@@ -50,6 +50,7 @@ export const restoreSubcommand = new Command('restore')
     ),
   )
   .option('--address-is-free', 'as for `swarm restore`')
+  .option('--allow-older-engine', 'as for `swarm restore`')
   .option('--new-unlock-key-file <file>', 'as for `swarm restore`')
   .addHelpText('after', more)
   .action(async (names: string[], options: RestoreOptions) => {

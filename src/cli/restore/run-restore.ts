@@ -38,6 +38,7 @@ export interface RestoreOptions extends Omit<ManagerOptions, 'node'>, Selection 
   readonly setAside?: true;
   readonly reports: string;
   readonly addressIsFree?: true;
+  readonly allowOlderEngine?: true;
   readonly newUnlockKeyFile?: string;
 }
 
@@ -113,6 +114,7 @@ const managerOf =
     withManager(options, async (manager) =>
       body(manager, {
         addressIsFree: options.addressIsFree,
+        allowsOlderEngine: options.allowOlderEngine,
         keepUnlockKey: await unlockKeyKeeper({ ...options, json: false }, manager.root),
       }),
     );

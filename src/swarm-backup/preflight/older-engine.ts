@@ -15,7 +15,7 @@ export async function requireEngineVersion(
       `the backup is from Docker ${manifest.engine}, but ${name} runs Docker ${ServerVersion}, which drops the settings that it does not know`,
       {
         code: 'older-engine',
-        hint: `Install Docker ${major} or newer. To accept the loss instead, run \`swarm-drill swarm restore\` with --allow-older-engine.`,
+        hint: `Install Docker ${major} or newer. To accept the loss instead, add --allow-older-engine.`,
       },
     );
 }

@@ -27,6 +27,7 @@ import { note, type Row, stop } from '../plan/row.ts';
 
 interface OfOperator {
   readonly addressIsFree: boolean | undefined;
+  readonly allowsOlderEngine: boolean | undefined;
   readonly keepUnlockKey: ((key: string) => Promise<void>) | undefined;
 }
 
