@@ -40,6 +40,7 @@ export const GUARDED_LIBRARIES = {
   'log-update': ['src/terminal/**'],
   picocolors: ['src/terminal/palette.ts'],
   'ci-info': ['src/terminal/audience.ts'],
+  'proper-lockfile': ['src/records/evidence/ledger/lock.ts'],
   nodemailer: ['src/records/nights/notify/mail.ts'],
   yaml: ['src/support/yaml.ts', 'src/support/yaml-limits.ts', 'test/**'],
   canonicalize: ['src/records/evidence/format/json.ts', 'test/**'],

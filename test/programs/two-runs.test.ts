@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createHome } from '../../src/lab/embedded-homes.ts';
+import { findBreaks, parseLedger } from '../../src/records/history/ledger.ts';
 import { writeDumpDrills } from '../../src/runner/select/given-dumps.ts';
 import { withLock } from '../../src/support/lock.mjs';
 import { ownerOf, tagOf } from '../../src/support/owner.ts';
@@ -88,5 +89,30 @@ await ${imported('commands/manifest/output.js')}.removeTemporaryFiles(${JSON.str
     const yesterday = new Date(Date.now() - 25 * 3_600_000);
     for (const path of [join(lab, 'owner'), cache, temporary]) await utimes(path, yesterday, yesterday);
     expect(await sweep()).toBe(0);
+  },
+);
+
+test(
+  'processes in different network namespaces append to one ledger without a fork',
+  needs('root'),
+  async () => {
+    const entry = { event: 'removed', run: 'one', directory: 'one', statement: null, reason: 'too old' };
+    const append = `const { appendEntry } = await import(${JSON.stringify(join(ROOT, 'dist/records/evidence/ledger/append.js'))});
+    const [reports, entry, at] = process.argv.slice(1);
+    await new Promise((done) => setTimeout(done, at - Date.now()));
+    for (let turn = 0; turn < 40; turn++) await appendEntry(reports, JSON.parse(entry));`;
+    const node = [
+      process.execPath,
+      '--input-type=module',
+      '--eval',
+      append,
+      directory,
+      JSON.stringify(entry),
+      `${Date.now() + 3000}`,
+    ];
+    await Promise.all([1, 2, 3].map(() => execa('unshare', ['--net', ...node])));
+    const text = await readFile(join(directory, 'ledger.jsonl'), 'utf8');
+    expect([parseLedger(text).lines, await findBreaks(directory, text)]).toEqual([120, []]);
+    expect(await readdir(directory)).toEqual(['ledger.jsonl']);
   },
 );

@@ -1,15 +1,13 @@
 // swarm-drill clean --published: finds passwords and rows in the reports of older releases, and removes those that no signature covers.
 import { existsSync } from 'node:fs';
-import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LEDGER_FILE } from '../../records/evidence/format/files.ts';
 import { readHistory } from '../../records/history/history.ts';
 import { updateHistory } from '../../records/nights/overview/update.ts';
 import { findPublished, placesIn, type PublishedRun } from '../../records/nights/published/find.ts';
 import { rewriteRuns } from '../../records/nights/published/rewrite.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
-import { withLock } from '../../support/lock.mjs';
+import { withLedgerLock } from '../../records/evidence/ledger/lock.ts';
 import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
@@ -42,8 +40,8 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   if (showing.length > 0) console.log(asReachedHere(WHAT_TO_DO));
 }
 
-const removePublished = async (reports: string): Promise<PublishedRun[]> =>
-  withLock(join(await realpath(reports), LEDGER_FILE), async () => {
+const removePublished = (reports: string): Promise<PublishedRun[]> =>
+  withLedgerLock(reports, async () => {
     const history = await readHistory(reports);
     const running = history.runs().find(({ state }) => state === 'running');
     if (running)

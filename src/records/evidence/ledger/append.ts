@@ -4,7 +4,6 @@ import { type FileHandle, mkdir, open, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { utcNow } from '../../../support/clock.ts';
 import { hintOf, reasonOf } from '../../../support/errors.ts';
-import { withLock } from '../../../support/lock.mjs';
 import { sha256 } from '../../../support/sha256.ts';
 import { syncDirectory } from '../../../support/write-file.ts';
 import { LEDGER_FILE } from '../format/files.ts';
@@ -12,12 +11,11 @@ import { canonicalJson } from '../format/json.ts';
 import type { SigningKey } from '../format/keys.ts';
 import { LedgerEntry, type NewEntry } from '../format/ledger.ts';
 import { parseLedger } from '../../history/ledger.ts';
+import { withLedgerLock } from './lock.ts';
 import { requireSignedEntries, writeSignedHead } from './signed-head.ts';
 
 /**
  * Appends `entry` to the ledger of `reports`, and signs the new head if there is a key.
- * The lock is between processes of one machine: two machines that write the same ledger over a network file system make a fork, which
- * `swarm-drill verify` finds.
  * @returns the entry as written
  * @throws DrillError `ledger-changed` if signed entries are missing; nothing is written then
  * @throws what the file system says, e.g. ENOSPC; the ledger has no part of the entry then, or half of it, which the next one cuts off
@@ -26,7 +24,7 @@ export async function appendEntry(reports: string, entry: NewEntry, key?: Signin
   await mkdir(reports, { recursive: true });
   const directory = await realpath(reports);
   const file = join(directory, LEDGER_FILE);
-  return withLock(file, async () => {
+  return withLedgerLock(directory, async () => {
     await using handle = await open(file, 'a+');
     const bytes = await handle.readFile();
     const end = bytes.lastIndexOf('\n') + 1;

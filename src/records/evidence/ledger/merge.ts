@@ -3,7 +3,6 @@
 import { mkdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError } from '../../../support/errors.ts';
-import { withLock } from '../../../support/lock.mjs';
 import { sha256 } from '../../../support/sha256.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 import { LEDGER_FILE, LEDGER_HEAD_FILE } from '../format/files.ts';
@@ -11,6 +10,7 @@ import { canonicalJson } from '../format/json.ts';
 import type { SigningKey } from '../format/keys.ts';
 import type { LedgerEntry } from '../format/ledger.ts';
 import { parseEntry, readLedgerText, wholeLines } from '../../history/ledger.ts';
+import { withLedgerLock } from './lock.ts';
 import { requireSignedEntries, writeSignedHead } from './signed-head.ts';
 
 /**
@@ -23,7 +23,7 @@ import { requireSignedEntries, writeSignedHead } from './signed-head.ts';
 export async function mergeLedger(reports: string, shared: string, key?: SigningKey): Promise<boolean> {
   await mkdir(reports, { recursive: true });
   const directory = await realpath(reports);
-  return withLock(join(directory, LEDGER_FILE), async () => {
+  return withLedgerLock(directory, async () => {
     await requireSignedEntries(shared);
     const theirs = wholeLines(await readLedgerText(shared));
     const ours = wholeLines(await readLedgerText(directory));
