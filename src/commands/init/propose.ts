@@ -1,4 +1,5 @@
 // Proposes a drill for compose files: what they tell is filled in, and what only the user knows is marked.
+import { isSecret } from '../../support/redaction/passwords.ts';
 import type { StackFacts, Variable } from '../../project/compose/facts.ts';
 import { readArchive } from '../../pipeline/locate/search/archive.ts';
 import { findData } from '../../project/mounts/data.ts';
@@ -170,9 +171,15 @@ function addVariables(
 ): void {
   const unset = variables.filter(({ isSet }) => !isSet).map(({ name }) => name);
   const files = [envFile ?? []].flat();
-  const todo = 'its value; or set `env: <file>` for all variables';
+  const todoOf = (name: string): string =>
+    isSecret(name)
+      ? 'a test value; or set `env: <file>` for all variables, which `restore` needs for a password'
+      : 'its value; or set `env: <file>` for all variables';
   if (files.length === 0)
-    return text.addAll('env', [...values, ...unset.map((name) => ({ name, value: 'TODO-value', todo }))]);
+    return text.addAll('env', [
+      ...values,
+      ...unset.map((name) => ({ name, value: 'TODO-value', todo: todoOf(name) })),
+    ]);
   if (files.length === 1 && values.length === 0)
     return text.add({
       name: 'env',
