@@ -55,7 +55,7 @@ describe(
       const docker = ['--config', join(host.home, 'with-context'), 'context'];
       await execa('docker', [...docker, 'create', 'shop', '--docker', `host=${host.address}`]);
       await execa('docker', [...docker, 'use', 'shop']);
-      const [compose = ''] = await findCompose();
+      const [compose] = await findCompose();
       if (compose !== 'docker')
         await execa('install', ['-D', compose, join(host.home, 'bin/docker-compose')]);
       await execa('chown', ['--recursive', `${USER}:${USER}`, host.home]);
