@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { CheckedNeed } from '../../drill/conditions.ts';
-import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
+import { previewEngine } from '../../lab/choose-engine.ts';
 import type { LeastSpace } from '../../support/space/space-guard.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
@@ -31,7 +31,8 @@ export interface Room {
 
 /** The embedded lab is in the cache. */
 export async function findRoom(): Promise<Room> {
-  const isStaged = !isEmbedded(namedEngine()) && existsSync('/var/lib/docker');
+  const isStaged =
+    existsSync('/var/lib/docker') && (await previewEngine().catch(() => undefined))?.kind !== 'embedded';
   let place = isStaged ? '/var/lib/docker' : cacheDirectory();
   while (!existsSync(place)) place = dirname(place);
   const { bavail, bsize } = await statfs(place);
