@@ -151,7 +151,7 @@ describe('a restic repository', { ...needs('restic'), timeout: 240_000 }, () => 
     await expect(pick('dump/shop-*.dump')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /^no .*\/backup\/dump\/shop-\*\.dump in restic repository .*; the newest backup, snapshot \w+ of .*, has .*\/backup\/dumps\/shop-2\.dump$/,
+        /^no .*\/backup\/dump\/shop-\*\.dump in restic repository .*; the newest backup, snapshot \w+ of .*, has .*\/backup\/dumps\/…\.dump$/,
       ) as string,
     });
   });
