@@ -7,6 +7,7 @@ import { toolsRecipe } from '../../src/lab/image/images.ts';
 import type { CheckResult } from '../../src/model/check.ts';
 import { exemptionOf, type Runner } from '../../src/pipeline/verify/checks/row.ts';
 import { CHECKS } from '../../src/pipeline/verify/checks/table.ts';
+import { withoutDigests } from '../../src/terminal/redacted.ts';
 import { POSTGRES_IMAGE } from '../applications/gitea/image.ts';
 import { type Files, postgres, PYTHON, WEB, web, writeFiles } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
@@ -181,12 +182,13 @@ describe('one table of checks', needs('root'), () => {
     expect(Object.fromEntries(objections.map((one) => [one.kind, one.result]))).toEqual(
       Object.fromEntries(Object.entries(findings).filter(([kind]) => rows.some((row) => row.kind === kind))),
     );
+    // The machine of the restore has another key for digests.
     const summarise = (all: readonly CheckResult[], among: typeof CHECKS) =>
       all
         .filter(({ kind }) => among.some((row) => row.kind === kind))
         .map(
           (one) =>
-            `${one.name}: ${one.notChecked ? 'not checked' : one.result} ${one.differences.join('; ')}`,
+            `${withoutDigests(one.name)}: ${one.notChecked ? 'not checked' : one.result} ${one.differences.join('; ')}`,
         )
         .sort();
     expect(summarise(checks, CHECKS)).toEqual(summarise(inYaml.checks, rows));
