@@ -137,6 +137,8 @@ describe(
       for (const [name, from] of Object.entries(sources))
         await write(`~/sources/drills/${name}.drill.yml`, { from, restore });
       const options = ['A private registry', 'A repository behind SSH', 'An rclone remote'].map(optionOfPage);
+      // The SSH server is a container of the same engine.
+      options.push(`--env SWARM_DRILL_ALLOW_ENGINE=${(await host.engine.info()).ID}`);
       try {
         const stdout = await host.succeed(
           `cd ~/sources; cp ~/shop/backup.env .; ${inContainer('run', options.join(' '))}`,
