@@ -158,20 +158,30 @@ backup-data-unused:
 backup-has-no-files:
   - subject: uploads
     text: "uploads: the backup has no files for this restore target"
+backup-overdue:
+  - subject: db
+    params:
+      path: /dumps/shop.sql.gz
+      ageSeconds: 259200
+      isDatedByNewestFile: false
+      limitSeconds: 172800
+    text: "db: /dumps/shop.sql.gz is 3 d old, and a drill without an RPO allows it 2 d"
+    cause: the backup job has stopped
+    advice: "Check the log of the backup job. If the job runs less often, add the age that you accept to the drill file, such as `rpo: 8d` for a weekly job."
 backup-too-old:
   - subject: db
     params:
       path: /dumps/shop.sql.gz
       ageSeconds: 259200
-      rpoSeconds: 93600
       isDatedByNewestFile: false
+      rpoSeconds: 93600
     text: "db: /dumps/shop.sql.gz is 3 d old, but the RPO is 26 h"
   - subject: uploads
     params:
       path: /srv/uploads
       ageSeconds: 259200
-      rpoSeconds: 93600
       isDatedByNewestFile: true
+      rpoSeconds: 93600
     text: "uploads: /srv/uploads is 3 d old (judging by its newest file), but the RPO is 26 h"
 baseline-lacks-mounted-files:
   - params:

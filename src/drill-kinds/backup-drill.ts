@@ -193,8 +193,8 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       return { answered: answers.length > 0 && answers.every(({ reply }) => reply.holds) };
     },
 
-    verify: ({ restored, reports }) =>
-      selectChecks(restored, { runner, stages: ['arrival', 'data'], drillFile: file, reports }),
+    verify: ({ restored, reports, ...age }) =>
+      selectChecks(restored, { runner, stages: ['arrival', 'data'], drillFile: file, reports, ...age }),
     async recordFacts({ restored }) {
       const { asked, found } = restored;
       if (found.manifests) await reportProduction(asked, found.manifests);

@@ -70,6 +70,8 @@ export interface RunOptions {
   readonly ordinaryRuns?: string | undefined;
   /** Which of the stored backups is restored: a day, a moment, or a name in the store. Default: the newest. */
   readonly at?: string | undefined;
+  /** @internal Whether the user named the dump on the command line. It may then have any age. */
+  readonly isGivenDump?: boolean | undefined;
   readonly seed: string;
   readonly size: Size;
   readonly keep: boolean;

@@ -11,7 +11,7 @@ import { provision, recordTopology } from './start-nodes.ts';
 
 export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts): Promise<void> {
   const { journal } = run;
-  const { reports } = run.options;
+  const { reports, objectives, isGivenDump } = run.options;
   const { plan } = run.drill;
   // The site is opened with the swarm, and stays when a watched drill restores again.
   await parts.reach('lab', journal, async () => {});
@@ -23,7 +23,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   if (answered) journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
 
   enterPhase(run, 'verify');
-  const results = await runChecks(run, plan.verify({ restored, reports }));
+  const results = await runChecks(run, plan.verify({ restored, reports, rpo: objectives.rpo, isGivenDump }));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   await recordTopology(run, swarm, 'after');
   await plan.recordFacts?.({ restored });

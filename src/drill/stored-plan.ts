@@ -4,6 +4,7 @@ import type { Check, CheckResult } from '../model/check.ts';
 import type { ProofRow } from '../model/disaster.ts';
 import type { CoverageRow } from './coverage.ts';
 import type { LeastSpace } from '../support/space/space-guard.ts';
+import type { Seconds } from '../support/clock.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { Conditions } from './conditions.ts';
 
@@ -52,8 +53,17 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
     readonly restored: R;
     readonly reports?: string | undefined;
   }): Promise<{ readonly answered: boolean }>;
-  /** @param context.reports as for `controls` */
-  verify(context: { readonly restored: R; readonly reports?: string | undefined }): readonly Check[];
+  /**
+   * @param context.reports as for `controls`
+   * @param context.rpo replaces the RPO of the plan
+   * @param context.isGivenDump whether the user named the dump on the command line
+   */
+  verify(context: {
+    readonly restored: R;
+    readonly reports?: string | undefined;
+    readonly rpo?: Seconds | undefined;
+    readonly isGivenDump?: boolean | undefined;
+  }): readonly Check[];
   /** Records what the report shows and no check judges. The services have started by then, and still have their data. */
   recordFacts?(context: { readonly restored: R }): Promise<void>;
   /**

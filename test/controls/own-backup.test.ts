@@ -144,11 +144,11 @@ async function lacking(): Promise<string> {
 }
 
 async function idleTool(): Promise<string> {
-  await shop.write('srv/tool/shop.sql', dumpOfShop());
+  await shop.write('srv/tool/shop.sql', dumpOfShop(), daysAgo(3));
   return drillOf(
     'tool',
     { db },
-    { restore: { db: { load: '/shop.sql', with: 'cat >/dev/null' } }, expect: [] },
+    { restore: { db: { load: '/shop.sql', with: 'cat >/dev/null' } }, expect: [], rpo: undefined },
   );
 }
 
@@ -394,6 +394,13 @@ const CONTROLS: readonly Control[] = [
       code: 'backup-too-old',
       params: { ageSeconds: expect.toSatisfy((age: number) => Math.round(age / 86_400) === 3) },
     },
+  ],
+  [
+    'backup-recent',
+    'tool',
+    'the dump is three days old, and the drill has no RPO',
+    'unproven',
+    { code: 'backup-overdue' },
   ],
   ['dump-loaded', 'hollow', 'the dump has a table and no row', 'fail', { code: 'dump-has-no-rows' }],
   [

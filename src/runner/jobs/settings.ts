@@ -103,6 +103,7 @@ export const drillOptions = (run: RunSettings, drill: string, alias = drill): Ru
   dir: join(run.directory, drill),
   // Another dump with the same name may be of another database, and a rehearsal changes no history.
   reports: (run.dumps?.[drill] ?? run.images) ? undefined : dirname(run.directory),
+  isGivenDump: run.dumps?.[drill] !== undefined,
   ordinaryRuns: run.images && resolve(run.directory, '../..'),
   rerunCommand: formatRerunCommand(alias, run),
   signal: new AbortController().signal,

@@ -1,10 +1,9 @@
-// The checks of a drill of a stored backup: is it recent, has everything arrived, can the stack be used.
+// The checks of a drill of a stored backup: has everything arrived, and does the stack answer as expected.
 import { isSubstituted } from '../../../lab/named/stand-ins.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
 import type { Check, Observation } from '../../../model/check.ts';
-import { type Finding, joinMessages } from '../../../model/finding.ts';
+import { type Finding } from '../../../model/finding.ts';
 import { observed, unproven } from '../../../model/observation.ts';
-import { NEWEST_FILE } from '../../../sources/wording.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';
@@ -19,14 +18,12 @@ import { provenByManifest } from './matches-production.ts';
 import { mayExplain } from './may-explain.ts';
 import type { RestoredStacks } from './restored.ts';
 import {
-  ABOUT_AGE,
   aboutDump,
   aboutFiles,
   aboutTool,
   aboutWarnings,
   describeLoaded,
   describeMatching,
-  describeOldest,
   describeToolRun,
   describeUnpacked,
   found as foundInRestore,
@@ -42,10 +39,8 @@ import {
 } from './wording/expectations.ts';
 
 export function checksOfRestore(restored: RestoredStacks): Check[] {
-  const { drill, found, data } = restored;
-  const entries = [...data.entries];
+  const entries = [...restored.data.entries];
   return [
-    ...(drill.rpo === undefined || found.at !== undefined ? [] : [isRecent(found, drill.rpo)]),
     ...entries.flatMap((entry) => allHasArrived(entry, restored)),
     ...entries.flatMap((entry) => dumpIsLoaded(entry, restored)),
     ...entries.flatMap(dumpLoadsWithoutWarning),
@@ -159,36 +154,6 @@ const recorded = ({ observation, ...rest }: Recorded): Check => ({
   ...rest,
   observe: async () => observation,
 });
-
-function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Check {
-  const now = Date.now();
-  const ageOf = (at: Date): number => (now - Number(at)) / 1000;
-  const files = stored.map(({ target, item }) => ({
-    subject: target.name,
-    path: item.path,
-    ageSeconds: ageOf(item.changedAt),
-    isDatedByNewestFile: item.datedBy === NEWEST_FILE,
-  }));
-  if (swarm) {
-    const ageSeconds = ageOf(new Date(swarm.manifest.createdAt));
-    files.push({ subject: 'swarm', path: swarm.item.path, ageSeconds, isDatedByNewestFile: false });
-  }
-  const differences = files.flatMap((file) =>
-    file.ageSeconds <= rpo ? [] : [foundInRestore('backup-too-old', { ...file, rpoSeconds: rpo })],
-  );
-  const oldest = Math.max(0, ...files.map(({ ageSeconds }) => ageSeconds));
-  return recorded({
-    kind: 'backup-recent',
-    ...ABOUT_AGE,
-    covers: [],
-    observation: observed({
-      compared: files.length,
-      differences,
-      excluded: stored.flatMap(({ item }) => item.doubts.map((what) => ({ what, count: 1 }))),
-      detail: differences.length > 0 ? joinMessages(differences) : describeOldest(oldest, rpo),
-    }),
-  });
-}
 
 function answersAsExpected(answer: Answered, restored: RestoredStacks): Check {
   const { name, claim } = answer.question;

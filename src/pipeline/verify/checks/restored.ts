@@ -4,7 +4,7 @@ import type { Before } from '../application/services/seen.ts';
 import type { Volume } from '../../../lab/containers/volume.ts';
 import type { Counted } from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { monotonic } from '../../../support/clock.ts';
+import { monotonic, type Seconds } from '../../../support/clock.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
@@ -65,6 +65,10 @@ export interface CheckContext {
   readonly drillFile: string;
   /** The directory of all runs, which has the history of earlier backups; undefined: nothing is read or kept. */
   readonly reports: string | undefined;
+  /** Replaces the RPO of the drill file. */
+  readonly rpo?: Seconds | undefined;
+  /** Whether the user named the dump on the command line. */
+  readonly isGivenDump?: boolean | undefined;
   /** Whether checks may empty the volumes. Default true. */
   readonly mayDestroy?: boolean | undefined;
   /** Whether advice has to use the syntax of a TypeScript drill. Default false. */

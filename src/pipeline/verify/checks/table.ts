@@ -2,6 +2,7 @@
 // order, unless the row gives a reason for an exemption.
 import { DATABASE_RULES } from '../../../model/check-kinds.ts';
 import { dataCanBeUsed, noDatabaseIsNew, servicesWork } from './application.ts';
+import { backupIsRecent } from './backup-age.ts';
 import { hasAllOfBefore } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
 import { databasesHaveRows } from './copied-databases.ts';
@@ -68,9 +69,9 @@ export const CHECKS: readonly CheckRow[] = [
   {
     kind: 'backup-recent',
     stage: 'data',
-    make: checksOfRestore,
+    make: backupIsRecent,
     rule: [
-      'pipeline/verify/checks/checks.ts',
+      'pipeline/verify/checks/backup-age.ts',
       'sources/age.ts',
       'sources/copied-file.ts',
       'sources/staging-job.ts',

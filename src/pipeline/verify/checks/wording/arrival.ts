@@ -1,23 +1,12 @@
-// The words of the checks of the restore itself: the age of the backup, its files, its dumps, and the restore tool.
+// The words of the checks of the restore itself: the backup's files, its dumps, and the restore tool.
 import type { Check } from '../../../../model/check.ts';
 import { defineFindings } from '../../../../model/finding.ts';
-import { NEWEST_FILE } from '../../../../sources/wording.ts';
-import { formatAge, formatSeconds } from '../../../../support/clock.ts';
+import { formatSeconds } from '../../../../support/clock.ts';
 import { count } from '../../../../support/count.ts';
 
 type About = Pick<Check, 'name' | 'doesNotProve'>;
 
-interface Age {
-  readonly subject: string;
-  readonly path: string;
-  readonly ageSeconds: number;
-  readonly rpoSeconds: number;
-  readonly isDatedByNewestFile: boolean;
-}
-
 export const found = defineFindings({
-  'backup-too-old': ({ subject, path, ageSeconds, rpoSeconds, isDatedByNewestFile }: Age) =>
-    `${subject}: ${path} is ${formatSeconds(ageSeconds)} old${isDatedByNewestFile ? ` (judging by ${NEWEST_FILE})` : ''}, but the RPO is ${formatAge(rpoSeconds)}`,
   'backup-has-no-files': ({ subject }: { subject: string }) =>
     `${subject}: the backup has no files for this restore target`,
   'restored-files-differ': (params: { subject: string; differingFiles: number; files: number }) =>
@@ -26,14 +15,6 @@ export const found = defineFindings({
     `${subject}: the dump has ${count(tables, 'table')}, but no rows`,
   'dump-not-counted': ({ error }: { error: string }) => error,
 });
-
-export const ABOUT_AGE: About = {
-  name: 'the backup is recent',
-  doesNotProve: 'that it was taken on time every night',
-};
-
-export const describeOldest = (ageSeconds: number, rpoSeconds: number): string =>
-  `the oldest part is ${formatSeconds(ageSeconds)} old, and the RPO is ${formatAge(rpoSeconds)}`;
 
 export const aboutFiles = (target: string, { isUnlisted }: { readonly isUnlisted?: boolean }): About => ({
   name: `${target}: ${isUnlisted ? 'the archive is unpacked' : 'every file in the backup was restored'}`,

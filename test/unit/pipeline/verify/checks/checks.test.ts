@@ -9,26 +9,19 @@ import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/r
 import { found } from '../../../../../src/pipeline/restore/wording/dumps.ts';
 import { reasonsOf } from '../../../../support/findings.ts';
 
-const DAY = 24 * 60 * 60_000;
-const daysAgo = (days: number): Date => new Date(Date.now() - days * DAY);
-/** 31 days in seconds, give or take the time that a test runs. */
-const A_MONTH: unknown = expect.closeTo((31 * DAY) / 1000, -3);
 const DB = { name: 'db', fullName: 'shop_db', image: 'postgres:15-alpine', database: 'postgres' };
 /** @returns the first finding of each check that did not pass */
 async function findFaults(restored: {
-  readonly daysOld?: number;
   readonly uploads?: { readonly compared: number; readonly differences: readonly object[] };
   readonly db?: Loaded;
   readonly answers?: readonly Answered['reply'][];
-  readonly found?: object;
   /** What the lab says of the image of the service. */
   readonly image?: { readonly origin: string; readonly source: string };
 }): Promise<(Reason | undefined)[]> {
-  const { daysOld = 0, uploads, db, answers = [{ holds: true, found: '500' }] } = restored;
-  const item = { path: '/dumps/shop-1.sql', changedAt: daysAgo(daysOld), doubts: [] };
+  const { uploads, db, answers = [{ holds: true, found: '500' }] } = restored;
   const stacks = {
-    drill: { rpo: 26 * 60 * 60 },
-    found: restored.found ?? { stored: [{ target: { name: 'db' }, item }] },
+    drill: {},
+    found: {},
     data: {
       entries: new Map([
         ...(uploads ? [['uploads', { kind: 'files', ...uploads }] as const] : []),
@@ -98,41 +91,11 @@ test('says on the first screen what a server or a dump warns of, and recovers', 
   ]);
 });
 
-test('finds an old backup of the swarm, also where nothing else is restored', async () => {
-  const swarm = { item: { path: '/swarm.age' }, manifest: { createdAt: daysAgo(31).toISOString() } };
-  expect(await findFaults({ found: { stored: [], swarm } })).toMatchObject([
-    {
-      code: 'backup-too-old',
-      subject: 'swarm',
-      params: {
-        path: '/swarm.age',
-        ageSeconds: A_MONTH,
-        rpoSeconds: 26 * 60 * 60,
-        isDatedByNewestFile: false,
-      },
-    },
-  ]);
-});
-
 test('finds nothing in a complete backup', async () => {
   expect(await findFaults({ uploads: { compared: 2, differences: [] } })).toEqual([]);
 });
 
 test.for<[string, Parameters<typeof findFaults>[0], object]>([
-  [
-    'an old dump',
-    { daysOld: 31 },
-    {
-      code: 'backup-too-old',
-      subject: 'db',
-      params: {
-        path: '/dumps/shop-1.sql',
-        ageSeconds: A_MONTH,
-        rpoSeconds: 26 * 60 * 60,
-        isDatedByNewestFile: false,
-      },
-    },
-  ],
   [
     'an empty directory',
     { uploads: { compared: 0, differences: [] } },

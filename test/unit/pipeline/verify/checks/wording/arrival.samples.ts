@@ -1,13 +1,7 @@
 import type { found } from '../../../../../../src/pipeline/verify/checks/wording/arrival.ts';
 import type { Samples } from '../../../../../support/findings.ts';
 
-const AGE = { ageSeconds: 259_200, rpoSeconds: 93_600 };
-
 export const samples: Samples<typeof found> = {
-  'backup-too-old': [
-    { subject: 'db', path: '/dumps/shop.sql.gz', ...AGE, isDatedByNewestFile: false },
-    { subject: 'uploads', path: '/srv/uploads', ...AGE, isDatedByNewestFile: true },
-  ],
   'backup-has-no-files': [{ subject: 'uploads' }],
   'restored-files-differ': [{ subject: 'uploads', differingFiles: 3, files: 1200 }],
   'dump-has-no-rows': [{ subject: 'db', tables: 14 }],
