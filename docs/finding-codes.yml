@@ -1007,17 +1007,10 @@ front-page-failing:
   - subject: web
     params:
       port: 80
-      status: 500
-      workedBefore: false
-      hasQueriedDatabase: true
-    text: web:80 returns status 500 for the page /, after it queried its database
-  - subject: web
-    params:
-      port: 80
       status: 502
       workedBefore: false
-      failsAlikeOnEmptyVolumes: false
-    text: web:80 returns status 502 for the page /; on empty volumes it fails in another way
+      worksOnEmptyVolumes: false
+    text: web:80 returns status 502 for the page /; it fails on empty volumes too
 front-page-not-answering:
   - subject: web
     params:
@@ -2394,14 +2387,8 @@ service-not-running:
     params:
       error: the log of service "web" says "the database is newer"
       workedBefore: false
-      failsAlikeOnEmptyVolumes: true
-    text: 'service "web" does not run: the log of service "web" says "the database is newer". The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected'
-  - subject: web
-    params:
-      error: the log of service "web" says "the database is newer"
-      workedBefore: false
-      hasNoEarlierDrill: true
-    text: 'service "web" does not run: the log of service "web" says "the database is newer"; it fails on empty volumes too, and no earlier drill shows whether it works with the old images'
+      worksOnEmptyVolumes: false
+    text: 'service "web" does not run: the log of service "web" says "the database is newer"; it fails on empty volumes too'
   - subject: web
     params:
       error: the log of service "web" says "the database is newer"
@@ -2417,6 +2404,22 @@ service-not-started-by-runbook:
     params:
       workedBefore: false
     text: 'service "worker" does not run: the runbook has not started worker'
+service-unhealthy:
+  - subject: web
+    params:
+      error: "ERROR: no such table: users"
+      workedBefore: true
+    text: 'service "web" was healthy in an earlier drill: the healthcheck of service "web" fails (the service logged: ERROR: no such table: users)'
+  - subject: web
+    params:
+      workedBefore: false
+      worksOnEmptyVolumes: true
+    text: 'service "web" is unhealthy with the restored data, although it is healthy with empty volumes: the healthcheck of service "web" fails'
+  - subject: web
+    params:
+      workedBefore: false
+      worksOnEmptyVolumes: false
+    text: the healthcheck of service "web" fails; it fails on empty volumes too
 smaller-file-examples:
   - subject: uploads
     params:

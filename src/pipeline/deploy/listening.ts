@@ -1,4 +1,4 @@
-// On which ports something in a container listens, and whom it talks to. A connection can't tell: the engine's proxy accepts it for a container that does not.
+// On which ports something in a container listens. A connection can't tell: the engine's proxy accepts it for a container that does not.
 import type { Container } from './lives.ts';
 
 export interface Listener {
@@ -12,34 +12,9 @@ export interface Listener {
 /** The kernel's tables of sockets. It may have no IPv6. */
 const READ = 'cat "/proc/$0/net/tcp" "/proc/$0/net/tcp6" 2>/dev/null; true';
 
-const readTable = ({ node, inspection }: Container): Promise<string> =>
-  node.exec(['sh', '-c', READ, String(inspection.State.Pid)]);
-
 /** Returns nothing for a container that has ended. One in the network of its node has the node's ports, too. */
-export const listListeners = async (container: Container): Promise<Listener[]> =>
-  readListeners(await readTable(container));
-
-/** Whether the client is connected to the server, or was in the last minute: the side that closes a connection remembers it so long. */
-export async function hasTalkedTo(client: Container, server: Container): Promise<boolean> {
-  const [ofClient, ofServer] = await Promise.all([readTable(client), readTable(server)]);
-  const ports = readListeners(ofServer).map(({ port }) => port);
-  const addresses = Object.values(client.inspection.NetworkSettings.Networks).map(
-    ({ IPAddress }) => IPAddress,
-  );
-  return (
-    readPeers(ofClient).some(({ port }) => ports.includes(port)) ||
-    readPeers(ofServer).some(({ address }) => addresses.includes(address))
-  );
-}
-
-/** Returns the other end of each connection. */
-const readPeers = (table: string) =>
-  [...table.matchAll(/^ *\d+: \S+ ([\dA-F]{8}|[\dA-F]{32}):([\dA-F]{4}) (?!0A)/gm)].map(
-    ([, address = '', port = '']) => ({
-      address: addressOf(address),
-      port: Number.parseInt(port, 16),
-    }),
-  );
+export const listListeners = async ({ node, inspection }: Container): Promise<Listener[]> =>
+  readListeners(await node.exec(['sh', '-c', READ, String(inspection.State.Pid)]));
 
 /** @param table as `/proc/net/tcp` has it: state 0A is LISTEN, and the bytes of each four are in reverse order */
 export function readListeners(table: string): Listener[] {

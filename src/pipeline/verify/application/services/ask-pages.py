@@ -1,10 +1,9 @@
 """Asks the ports of one container for `/`, and for the pages and pictures behind it, for ask-pages.ts. It only connects to these ports.
 
 Its input is JSON: host, ports (address, port, timeout, seconds of patience with a failure and with a gateway), pages (the most), seconds.
-It prints a list with port, status, mark and pages for each. The status is null if the port does not answer in HTTP.
+It prints a list with port, status and pages for each. The status is null if the port does not answer in HTTP.
 """
 
-import hashlib
 import http.client
 import json
 import re
@@ -60,7 +59,7 @@ class Port:
             answer = client.getresponse()
             is_html = "html" in answer.getheader("Content-Type", "")
             # Anything else may be a stream without an end.
-            body = answer.read(LARGEST_BODY) if is_html or answer.status >= 400 else b""
+            body = answer.read(LARGEST_BODY) if is_html else b""
             return Answer(url, answer.status, answer.getheader("Location"), is_html, body)
         except (OSError, ValueError, http.client.HTTPException):
             return None
@@ -186,20 +185,14 @@ def crawl(port: Port, front: Answer, most: int, seconds: float) -> dict[str, int
     return statuses
 
 
-def mark_of(answer: Answer) -> str:
-    """The same for two error pages that differ only in times and ids."""
-    text = re.sub(rb"[\w+/=-]*\d[\w+/=-]*", b"", answer.body)
-    return f"{answer.status} {hashlib.sha256(text).hexdigest()[:12]}"
-
-
 def look_at(asked: dict, request: dict) -> dict:
     port = Port(asked["address"], asked["port"], asked["timeout"])
     front = open_front(port, request["host"], asked["patience"])
     if not front:
-        return {"port": port.port, "status": None, "mark": "", "pages": {}}
+        return {"port": port.port, "status": None, "pages": {}}
     port.timeout = min(port.timeout, 5)
     pages = crawl(port, front, request["pages"], request["seconds"]) if front.status < 300 else {}
-    return {"port": port.port, "status": front.status, "mark": mark_of(front), "pages": pages}
+    return {"port": port.port, "status": front.status, "pages": pages}
 
 
 def main() -> None:

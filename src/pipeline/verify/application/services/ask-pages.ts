@@ -20,8 +20,6 @@ export interface AskedPort {
   readonly port: number;
   /** Of `/`, after its redirects; null if the port does not answer in HTTP. */
   readonly status: number | null;
-  /** The same for two answers that differ only in times and ids. */
-  readonly mark: string;
   /** By path, which only full texts may show. */
   readonly pages: Readonly<Record<string, number | null>>;
 }

@@ -3,7 +3,7 @@ import { sha256 } from '../../../../support/sha256.ts';
 import type { RestoredApplication } from '../application.ts';
 import { type Finding, type Judged, notCheckedFor, type Past, type Usual } from '../findings.ts';
 import { type Front, isFailure, type Looked, SILENT } from './look.ts';
-import { judgeSeen, type Seen, type SeenOnEmpty } from './seen.ts';
+import { judgeSeen, type Seen } from './seen.ts';
 import { describeRequests, describeSteady, found } from './wording.ts';
 
 export interface Judging {
@@ -14,14 +14,6 @@ export interface Judging {
 
 const isService = ({ key, service }: Seen): boolean => key === service.fullName;
 
-/** What is down on empty volumes has no port to look at. */
-const withDown = (doubtful: readonly Seen[], empty: Looked, seen: readonly Seen[]): SeenOnEmpty[] =>
-  doubtful.map((one) => {
-    const other = seen.find(({ key }) => key === one.key);
-    const isLookedAt = empty.services.some(({ service }) => service.fullName === one.service.fullName);
-    return other ?? { key: one.key, trouble: isLookedAt ? {} : one.trouble };
-  });
-
 export async function judgeServices(
   { services: seen }: Looked,
   { application, past, lookAtEmpty }: Judging,
@@ -29,10 +21,7 @@ export async function judgeServices(
   const judged = await judgeSeen(seen, {
     application,
     past,
-    async lookAtEmpty(doubtful) {
-      const empty = await lookAtEmpty(doubtful);
-      return empty && withDown(doubtful, empty, empty.services);
-    },
+    lookAtEmpty: async (doubtful) => (await lookAtEmpty(doubtful))?.services,
   });
   const services = seen.filter(isService);
   const down = services.filter(({ trouble }) => trouble).map(({ thing }) => thing);
@@ -55,10 +44,7 @@ export async function judgeAnswers(
   const judged = await judgeSeen(fronts, {
     application,
     past,
-    async lookAtEmpty(doubtful) {
-      const empty = await lookAtEmpty(doubtful);
-      return empty && withDown(doubtful, empty, empty.fronts);
-    },
+    lookAtEmpty: async (doubtful) => (await lookAtEmpty(doubtful))?.fronts,
   });
   const behind = fronts.map((front) =>
     judgePages(front, past, application.whatMayLack(front.service.fullName)),

@@ -55,7 +55,7 @@ const TO_START = {
   fails: undefined,
 };
 /** Since the start, for restarts to stop, and for the first port of a service. */
-const TO_SETTLE: Readonly<Record<Before, Seconds>> = {
+export const TO_SETTLE: Readonly<Record<Before, Seconds>> = {
   unknown: seconds(45),
   works: minutes(3),
   fails: STEADY_AFTER,
@@ -69,13 +69,7 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const { deadlines } = looking;
   const { fullName: key } = service;
   const thing = nameOf(service, stacks);
-  const down = (reason: string): SeenService => {
-    const error = inUsersWords(reason, [service]);
-    const trouble = troubleOf((evidence) =>
-      found('service-not-running', { subject: thing, error, ...evidence }),
-    );
-    return { seen: [{ key, thing, service, trouble }], container: undefined, listeners: [] };
-  };
+  const down = (reason: string): SeenService => asDown({ key, thing, service }, reason);
   const missing = await whyMissing(service, looking);
   if (missing !== undefined) {
     deadlines.noteCrash(key);
@@ -84,9 +78,11 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const { lives, listeners, isUp } = await awaitSettled(service, looking);
   if (!isUp) return down(await whyEnded(swarm, service, lives));
   const { running: container } = lives;
-  const ports = (container ? portsOf(service) : []).map(async (port): Promise<Seen> => {
+  // Exit code 0 ends a job. A service with a port has not done its work by exiting.
+  const ports = (container || lives.lastEnded ? portsOf(service) : []).map(async (port): Promise<Seen> => {
     const isOpen = listens(listeners, port);
-    const error = container && !isOpen ? await readLastError(container) : undefined;
+    const logging = container ?? lives.lastEnded;
+    const error = logging && !isOpen ? await readLastError(logging) : undefined;
     const deadline = deadlines.of(`${key}:${port}`);
     const passedDeadline = isAhead(deadline) ? undefined : deadline?.name;
     const closed = troubleOf((evidence) =>
@@ -104,6 +100,14 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
     container,
     listeners,
   };
+}
+
+export function asDown({ key, thing, service }: Omit<Seen, 'trouble'>, reason: string): SeenService {
+  const error = inUsersWords(reason, [service]);
+  const trouble = troubleOf((evidence) =>
+    found('service-not-running', { subject: thing, error, ...evidence }),
+  );
+  return { seen: [{ key, thing, service, trouble }], container: undefined, listeners: [] };
 }
 
 /** Returns why the service is not up. One open port is enough: many files publish a port that nothing uses. */

@@ -5,22 +5,20 @@ import { step } from '../../../../support/trace.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { nameOf } from '../../../../project/compose/names.ts';
 import { listStarted } from '../../../deploy/containers.ts';
-import { runsSql } from '../../../../databases/recognise.ts';
-import { hasTalkedTo } from '../../../deploy/listening.ts';
-import { type Container, readLastError, readLives } from '../../../deploy/lives.ts';
-import { withoutTimes } from '../../../deploy/running.ts';
-import { servicesOf, servicesToStart, type Session } from '../../../deploy/session.ts';
+import { readLastError, readLastWords, readLives } from '../../../deploy/lives.ts';
+import { servicesToStart, type Session } from '../../../deploy/session.ts';
 import { isLacking } from '../../../locate/origins/find-origins.ts';
 import type { RestoredApplication } from '../application.ts';
 import type { Usual } from '../findings.ts';
 import { type Asking, askPages } from './ask-pages.ts';
-import { awaitSettled, type Looking, lookAtService, type SeenService } from './look-at-service.ts';
+import { lookAtHealth } from './look-at-health.ts';
+import { asDown, awaitSettled, type Looking, lookAtService, type SeenService } from './look-at-service.ts';
 import { type Before, beforeOf, canStartOf, type Seen, troubleOf } from './seen.ts';
 import { NO_DEADLINES, type StartDeadlines, startDeadlines } from './start-deadlines.ts';
-import { type Address, describeFailingPage, found } from './wording.ts';
+import { type Address, describeEndedAgain, describeFailingPage, found } from './wording.ts';
 
 export interface Looked {
-  /** Services and their ports. */
+  /** Services, their ports and their healthchecks. */
   readonly services: readonly Seen[];
   readonly fronts: readonly Front[];
   /** Keys of the ports that are open, and speak no HTTP. */
@@ -112,27 +110,65 @@ export async function lookWithoutData(
 type OfPages = Pick<Asking, 'withPages'> &
   Pick<Looking, 'deadlines'> & { readonly before: (key: string) => Before | 'silent' };
 
+/** A service that exits while it is checked may have been faster than its database, so it gets a second chance, and no third. */
 async function look(services: readonly ServiceFacts[], looking: Looking, ofPages: OfPages): Promise<Looked> {
-  const first = await Promise.all(services.map((service) => lookAtService(service, looking)));
-  const waiting = [...first];
-  const ports = new Map<SeenService, (Front | string)[]>();
-  const askNext = async (): Promise<void> => {
-    for (let one = waiting.shift(); one; one = waiting.shift())
-      ports.set(one, await askFronts(one, looking, ofPages));
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, askNext));
-  const asked = first.flatMap((one) => ports.get(one) ?? []);
-  // The first requests may have been too much for one.
-  const all = await Promise.all(
-    first.map(async (one) =>
-      (await hasEnded(one, looking.session)) ? lookAtService(one.seen[0].service, looking) : one,
-    ),
+  const { session } = looking;
+  const first = await visit(services, looking, ofPages);
+  const ended = await listEnded(first, session);
+  const second = await visit(
+    ended.map(({ seen }) => seen[0].service),
+    looking,
+    ofPages,
   );
+  const visits = first.map((one) => second[ended.indexOf(one)] ?? one);
+  const endedAgain = await listEnded(second, session);
+  const all = await Promise.all(
+    visits.map(async (one) => (endedAgain.includes(one) ? explainEnd(one, session) : one)),
+  );
+  const asked = all.flatMap(({ fronts }) => fronts);
   return {
-    services: all.flatMap(({ seen }) => seen),
+    services: all.flatMap(({ seen, health }) => [...seen, ...(health ? [health] : [])]),
     fronts: asked.filter((one) => typeof one !== 'string'),
     silent: asked.filter((one) => typeof one === 'string'),
   };
+}
+
+interface Visit extends SeenService {
+  readonly health?: Seen | undefined;
+  /** As `askFronts` returns them. */
+  readonly fronts: (Front | string)[];
+}
+
+async function visit(
+  services: readonly ServiceFacts[],
+  looking: Looking,
+  ofPages: OfPages,
+): Promise<Visit[]> {
+  const visits = await Promise.all(
+    services.map(async (service): Promise<Visit> => {
+      const one = await lookAtService(service, looking);
+      return { ...one, health: await lookAtHealth(one, looking), fronts: [] };
+    }),
+  );
+  const waiting = [...visits];
+  const askNext = async (): Promise<void> => {
+    for (let one = waiting.shift(); one; one = waiting.shift())
+      one.fronts.push(...(await askFronts(one, looking, ofPages)));
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, askNext));
+  return visits;
+}
+
+async function listEnded(visits: readonly Visit[], session: Session): Promise<Visit[]> {
+  const ended = await Promise.all(visits.map((one) => hasEnded(one, session)));
+  return visits.filter((_, index) => ended[index]);
+}
+
+async function explainEnd({ seen: [seen] }: Visit, { swarm }: Session): Promise<Visit> {
+  const { lastEnded } = await readLives(swarm, seen.key);
+  const otherwise = describeEndedAgain(seen.thing);
+  const words = lastEnded && (await readLastWords(lastEnded, seen.service.name, otherwise));
+  return { ...asDown(seen, words?.reason ?? otherwise), fronts: [] };
 }
 
 /** @returns the key of a port that speaks no HTTP, and never did */
@@ -157,9 +193,7 @@ async function askFronts(
   if (!asked) return [];
   const hasFailure = asked.some(({ status, pages }) => [status, ...Object.values(pages)].some(isFailure));
   const error = hasFailure && one.container ? await readLastError(one.container) : undefined;
-  const usesDatabase =
-    hasFailure && one.container !== undefined && (await talksToDatabase(one.container, session));
-  return asked.map(({ port, status, mark, pages }) => {
+  return asked.map(({ port, status, pages }) => {
     const [key, thing] = [`${name}:${port}`, `${called}:${port}`];
     if (status === null && before(key) !== 'works') return key;
     for (const [path, ofPage] of Object.entries(pages))
@@ -170,22 +204,9 @@ async function askFronts(
         ? found('front-page-not-answering', { ...address, error, ...evidence })
         : found('front-page-failing', { ...address, status, error, ...evidence }),
     );
-    const trouble =
-      status === null || isFailure(status)
-        ? { ...failure, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }
-        : undefined;
+    const trouble = status === null || isFailure(status) ? failure : undefined;
     return { key, thing, service, trouble, address, pages, error };
   });
-}
-
-async function talksToDatabase(client: Container, session: Session): Promise<boolean> {
-  const answers = servicesOf(session)
-    .filter(runsSql)
-    .map(async ({ fullName }) => {
-      const { running } = await readLives(session.swarm, fullName);
-      return running !== undefined && hasTalkedTo(client, running);
-    });
-  return (await Promise.all(answers)).includes(true);
 }
 
 /** Whether the container that was seen running has ended since. */

@@ -1,5 +1,5 @@
-// One rule for a service that does not run, a port that is closed, and a front page that fails. The lab has no internet, so none of them
-// alone blames the backup: an earlier drill or the same services on empty volumes have to do better.
+// One rule for a service that does not run or is unhealthy, a port that is closed, and a front page that fails: none is green until somebody
+// accepts it. The lab has no internet, so only an earlier drill that did better blames the backup. Empty volumes help to find the cause.
 import type { Finding as Coded } from '../../../../model/finding.ts';
 import { sha256 } from '../../../../support/sha256.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
@@ -23,10 +23,6 @@ export interface Trouble {
   readonly reason: string;
   /** Without evidence, its text is the reason. */
   readonly toFinding: (evidence: Evidence) => Coded;
-  /** The same for two failures that look alike. Undefined if two failures can't be told apart. */
-  readonly mark?: string;
-  /** Whether it asks a database before it fails: on empty volumes, that has no tables. */
-  readonly usesDatabase?: boolean;
   /** Set if empty volumes can't show more: nothing has started the service. */
   readonly isFinal?: true;
 }
@@ -35,11 +31,6 @@ export const troubleOf = (toFinding: Trouble['toFinding']): Trouble => ({
   reason: toFinding({}).text,
   toFinding,
 });
-
-/** The same on empty volumes. No message shows its reason. */
-export interface SeenOnEmpty extends Pick<Seen, 'key'> {
-  readonly trouble: Pick<Trouble, 'mark'> | undefined;
-}
 
 /** What earlier drills have seen of it. */
 export type Before = 'works' | 'fails' | 'unknown';
@@ -63,7 +54,7 @@ interface Judging {
   readonly application: Pick<RestoredApplication, 'whatMayLack'>;
   readonly past: Omit<Past, 'conclude'>;
   /** Looks at the same on empty volumes; undefined if they can't be had. */
-  readonly lookAtEmpty: (doubtful: readonly Seen[]) => Promise<readonly SeenOnEmpty[] | undefined>;
+  readonly lookAtEmpty: (doubtful: readonly Seen[]) => Promise<readonly Seen[] | undefined>;
 }
 
 /** @returns a finding for each that does not work, and what the next drill has to know */
@@ -72,8 +63,11 @@ export async function judgeSeen(all: readonly Seen[], judging: Judging) {
   const doubtful = all.filter((one) => needsEmpty(one, past));
   const empty = doubtful.length === 0 ? undefined : await lookAtEmpty(doubtful);
   const judged = all.map((one) => {
-    const onEmpty = doubtful.includes(one) ? empty?.find(({ key }) => key === one.key) : undefined;
-    return { key: one.key, ...judgeOne(one, onEmpty, judging) };
+    // What is down on empty volumes has no port to look at.
+    const worksOnEmpty = doubtful.includes(one)
+      ? empty?.some(({ key, trouble }) => key === one.key && !trouble)
+      : undefined;
+    return { key: one.key, ...judgeOne(one, worksOnEmpty, judging) };
   });
   return {
     findings: judged.flatMap(({ finding }) => finding ?? []),
@@ -87,9 +81,10 @@ function needsEmpty({ key, thing, service, trouble }: Seen, { usual, settle }: J
   return settle({ ...trouble.toFinding({}), thing, is: 'doubt', number: 1 }).is !== 'remark';
 }
 
+/** @param worksOnEmpty undefined if that was not tried tonight */
 function judgeOne(
   seen: Seen,
-  onEmpty: SeenOnEmpty | undefined,
+  worksOnEmpty: boolean | undefined,
   { application, past }: Judging,
 ): { readonly finding?: Finding; readonly usual: string } {
   const { key, thing, service, trouble } = seen;
@@ -106,22 +101,15 @@ function judgeOne(
     const finding = settle(mayLack === undefined ? 'fault' : 'doubt', { workedBefore: true });
     return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
   }
-  // The empty volumes have the new images, too, so only an earlier drill can show that these are not the cause.
-  if (past.isUpgrade && beforeOf(past.usual, key) === 'unknown' && onEmpty?.trouble !== undefined)
-    return { finding: settle('doubt', { hasNoEarlierDrill: true }), usual: FAILS };
-  if (!onEmpty) {
-    const accepted = settle('doubt');
-    const finding = accepted.is === 'remark' ? accepted : settle('remark');
-    // Nobody wants to wait for what is accepted.
-    const isExcused = accepted.is === 'remark' && past.usual[key] === FAILS_WITH_DATA;
-    return { finding, usual: isExcused ? FAILS : (past.usual[key] ?? FAILS) };
-  }
-  if (!onEmpty.trouble)
-    return { finding: settle('doubt', { worksOnEmptyVolumes: true }), usual: FAILS_WITH_DATA };
-  // Only the same failure for the same reason shows that the lab is the cause.
-  if (trouble.usesDatabase === true)
-    return { finding: settle('doubt', { hasQueriedDatabase: true }), usual: FAILS };
-  if (onEmpty.trouble.mark !== trouble.mark)
-    return { finding: settle('doubt', { failsAlikeOnEmptyVolumes: false }), usual: FAILS };
-  return { finding: settle('remark', { failsAlikeOnEmptyVolumes: true }), usual: failsAnyway(service) };
+  const known =
+    worksOnEmpty === undefined
+      ? (past.usual[key] ?? FAILS)
+      : worksOnEmpty
+        ? FAILS_WITH_DATA
+        : failsAnyway(service);
+  // That it fails on empty volumes, too, excuses nothing: so does a service whose key is in no backup.
+  const worksOnEmptyVolumes = known === failsAnyway(service) ? false : worksOnEmpty;
+  const finding = settle('doubt', worksOnEmptyVolumes === undefined ? {} : { worksOnEmptyVolumes });
+  // Nobody wants to wait for what is accepted.
+  return { finding, usual: finding.is === 'remark' && known === FAILS_WITH_DATA ? FAILS : known };
 }

@@ -8,10 +8,6 @@ export interface Evidence {
   /** In an earlier drill. */
   readonly workedBefore?: boolean;
   readonly worksOnEmptyVolumes?: boolean;
-  readonly failsAlikeOnEmptyVolumes?: boolean;
-  readonly hasQueriedDatabase?: boolean;
-  /** In an upgrade rehearsal: it fails on empty volumes too, and no drill has run with the old images. */
-  readonly hasNoEarlierDrill?: boolean;
   /** What the drill did not restore, and the service may need. */
   readonly mayLack?: string | undefined;
 }
@@ -40,6 +36,15 @@ export const found = defineFindings({
     describeService(params, params.error),
   'service-not-started-by-runbook': (params: Evidence & { subject: string }) =>
     describeService(params, `the runbook has not started ${params.subject}`),
+  'service-unhealthy': (params: Evidence & Pick<AtPort, 'subject' | 'error'>) =>
+    withEvidence(
+      `the healthcheck of service "${params.subject}" fails${quoteLastError(params.error)}`,
+      params,
+      {
+        worseThanBefore: `service "${params.subject}" was healthy in an earlier drill`,
+        worseThanEmpty: `service "${params.subject}" is unhealthy with the restored data, although it is healthy with empty volumes`,
+      },
+    ),
   'port-not-listening': (params: AtPort & { passedDeadline: string | undefined }) => {
     const { passedDeadline, error } = params;
     const at = describeAddress(params);
@@ -96,22 +101,18 @@ interface Openings {
 }
 
 function withEvidence(reason: string, evidence: Evidence, openings: Openings): string {
-  const { workedBefore, worksOnEmptyVolumes, failsAlikeOnEmptyVolumes, hasQueriedDatabase } = evidence;
+  const { workedBefore, worksOnEmptyVolumes } = evidence;
   if (workedBefore === undefined) return reason;
   const lack = describeLack(evidence);
   if (workedBefore) return `${openings.worseThanBefore}: ${reason}${lack}`;
   if (worksOnEmptyVolumes) return `${openings.worseThanEmpty}: ${reason}${lack}`;
   const fails = openings.fails === undefined ? reason : `${openings.fails}: ${reason}`;
-  if (evidence.hasNoEarlierDrill)
-    return `${fails}${lack}; it fails on empty volumes too, and no earlier drill shows whether it works with the old images`;
-  if (hasQueriedDatabase) return `${fails}${lack}, after it queried its database`;
-  if (failsAlikeOnEmptyVolumes === undefined) return fails + lack;
-  return failsAlikeOnEmptyVolumes
-    ? `${fails}. The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected${lack}`
-    : `${fails}${lack}; on empty volumes it fails in another way`;
+  return `${fails}${lack}${worksOnEmptyVolumes === false ? '; it fails on empty volumes too' : ''}`;
 }
 
 export const describeEnded = (service: string): string => `${service} has ended`;
+export const describeEndedAgain = (service: string): string =>
+  `${service} has exited twice while the drill was checking it`;
 export const describePossibleCause = (missing: string): string => `a possible cause is that ${missing}`;
 export const describeFailingPage = (page: string, status: number | null): string =>
   `${page}: status ${status}`;

@@ -1,4 +1,4 @@
-// When a service or a page that fails says something about the backup: only if an earlier drill, or empty volumes, did better.
+// A service or a page that fails is not green until it is accepted. It blames the backup only if an earlier drill did better.
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { readContents } from '../../../../../src/pipeline/verify/trends/remembered.ts';
@@ -30,8 +30,7 @@ const failureOf = (reason: string, isPage: boolean) =>
 
 function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boolean): Looked {
   const service = { name: 'web', fullName: 'shop_web', image } as ServiceFacts;
-  const trouble =
-    fails === undefined ? undefined : { ...failureOf(fails, isPage), ...(isPage && { mark: fails }) };
+  const trouble = fails === undefined ? undefined : failureOf(fails, isPage);
   return {
     services: [{ key: 'shop_web', thing: 'web', service, trouble: isPage ? undefined : trouble }],
     fronts: isPage
@@ -46,14 +45,14 @@ async function open(isPage: boolean) {
   const emptied = { times: 0 };
   const night = (
     tonight: Tonight,
-    { empty = {}, lacks, isUpgrade }: { empty?: Tonight; lacks?: string; isUpgrade?: boolean } = {},
+    { empty = {}, lacks, isUpgrade }: { empty?: Tonight | null; lacks?: string; isUpgrade?: boolean } = {},
   ) =>
     nights.night(
       (past) =>
         (isPage ? judgeAnswers : judgeServices)(lookedAt(tonight, isPage), {
           application: { whatMayLack: () => lacks },
           past,
-          lookAtEmpty: async () => (emptied.times++, lookedAt(empty, isPage)),
+          lookAtEmpty: async () => (emptied.times++, empty ? lookedAt(empty, isPage) : undefined),
         }),
       isUpgrade,
     );
@@ -117,27 +116,36 @@ describe.each([
     expect(await night({ fails })).toMatchObject({ result: 'fail' });
   });
 
-  test('that fails on empty volumes, too, stays open, and is tried there once for each image', async () => {
-    const { night, emptied } = await open(isPage);
-    const noMail = { fails: 'no mail server' };
-    expect(await night(noMail, { empty: noMail })).toEqual(
-      only('open', { error: noMail.fails, failsAlikeOnEmptyVolumes: true }),
-    );
-    expect(await night(noMail)).toEqual(only('open', { error: noMail.fails }));
+  test('that fails on empty volumes, too, is inconclusive until it is accepted, and is tried there once for each image', async () => {
+    const { night, accept, emptied } = await open(isPage);
+    const noKey = { fails: 'no such key' };
+    const doubt = only('unproven', { error: noKey.fails, worksOnEmptyVolumes: false });
+    expect(await night(noKey, { empty: noKey })).toEqual(doubt);
+    expect(await night(noKey)).toEqual(doubt);
     expect(emptied.times).toBe(1);
-    expect(await night({ ...noMail, image: 'web:2' })).toMatchObject({ result: 'unproven' });
+    expect(await night({ ...noKey, image: 'web:2' }, { empty: noKey })).toEqual(doubt);
+    expect(emptied.times).toBe(2);
+    await accept('the key is in the safe');
+    expect(await night(noKey)).toMatchObject({ result: 'open' });
+  });
+
+  test('that fails in a drill which may not empty its volumes is inconclusive', async () => {
+    const { night } = await open(isPage);
+    expect(await night({ fails }, { empty: null })).toEqual(only('unproven', {}));
   });
 
   test('that fails with a new image, also on empty volumes, is judged by the drills with the old one', async () => {
     const upgraded = { fails, image: 'web:2' };
     const rehearsal = { empty: upgraded, isUpgrade: true };
     const [worked, failed] = [await open(isPage), await open(isPage)];
-    expect(await worked.night(upgraded, rehearsal)).toEqual(only('unproven', { hasNoEarlierDrill: true }));
+    expect(await worked.night(upgraded, rehearsal)).toEqual(only('unproven', { worksOnEmptyVolumes: false }));
     await expect(readFile(worked.file)).rejects.toThrow('ENOENT');
 
     await worked.night({});
     expect(await worked.night(upgraded, rehearsal)).toEqual(only('fail', { workedBefore: true }));
     await failed.night({ fails }, { empty: { fails } });
+    expect(await failed.night(upgraded, rehearsal)).toMatchObject({ result: 'unproven' });
+    await failed.accept('needs single sign-on');
     expect(await failed.night(upgraded, rehearsal)).toMatchObject({ result: 'open' });
   });
 
@@ -148,16 +156,6 @@ describe.each([
     expect(await night({ fails }, { lacks: mayLack })).toEqual(
       only('unproven', { workedBefore: true, mayLack }),
     );
-  });
-});
-
-test('a front page that fails in another way than on empty volumes is inconclusive', async () => {
-  const { night } = await open(true);
-  expect(await night({ fails: 'unknown column' }, { empty: { fails: 'no such table' } })).toMatchObject({
-    result: 'unproven',
-    reasons: [
-      { code: 'front-page-failing', params: { error: 'unknown column', failsAlikeOnEmptyVolumes: false } },
-    ],
   });
 });
 

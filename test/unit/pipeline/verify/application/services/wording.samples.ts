@@ -10,12 +10,16 @@ export const samples: Samples<typeof found> = {
   'service-not-running': [
     { ...CRASH, workedBefore: true },
     { ...CRASH, ...NEW, worksOnEmptyVolumes: true },
-    { ...CRASH, ...NEW, failsAlikeOnEmptyVolumes: true },
-    { ...CRASH, ...NEW, hasNoEarlierDrill: true },
+    { ...CRASH, ...NEW, worksOnEmptyVolumes: false },
     { ...CRASH, ...NEW, mayLack },
     CRASH,
   ],
   'service-not-started-by-runbook': [{ subject: 'worker', ...NEW }],
+  'service-unhealthy': [
+    { subject: 'web', error: 'ERROR: no such table: users', workedBefore: true },
+    { subject: 'web', error: undefined, ...NEW, worksOnEmptyVolumes: true },
+    { subject: 'web', error: undefined, ...NEW, worksOnEmptyVolumes: false },
+  ],
   'port-not-listening': [
     {
       ...PORT,
@@ -29,8 +33,7 @@ export const samples: Samples<typeof found> = {
   'front-page-not-answering': [{ ...PORT, workedBefore: true }],
   'front-page-failing': [
     { ...PORT, status: 500, error: 'ERROR: unknown column', ...NEW, worksOnEmptyVolumes: true },
-    { ...PORT, status: 500, ...NEW, hasQueriedDatabase: true },
-    { ...PORT, status: 502, ...NEW, failsAlikeOnEmptyVolumes: false },
+    { ...PORT, status: 502, ...NEW, worksOnEmptyVolumes: false },
   ],
   'page-links-failing': [
     { ...PORT, failingLinks: 3, testedLinks: 40, newlyFailingLinks: 2, statuses: [500, 502] },
