@@ -1,6 +1,6 @@
 // How often the comparison with earlier backups and with production is wrong, in simulated years; SHOPS=n says how many of each kind.
 import { groupBy } from '../../src/support/backports/backports.ts';
-import { BASES } from './drills.ts';
+import { ALARMS, BASES } from './drills.ts';
 import { HELD_OUT, measure } from './measure.ts';
 
 const SHOPS = Number(process.env['SHOPS'] ?? 30);
@@ -11,10 +11,17 @@ export async function contents(): Promise<void> {
   for (const isRough of [false, true])
     for (const basis of BASES) {
       const shops = Array.from({ length: SHOPS }, (_, index) => ({ isRough, seed: HELD_OUT + index }));
-      const { falseAlarms, noticed, alarms, missed } = await measure(shops, basis);
+      const { noticed, alarms, missed, major } = await measure(shops, basis);
       const losses = basis === 'earlier backups' ? 'a tenth or more' : 'any kind';
       console.log(`${isRough ? 'rough' : 'friendly'} shop, ${basis}:`);
-      console.log(`  ${falseAlarms.toFixed(2)} nights with a false alarm in a year: ${mostFrequent(alarms)}`);
+      for (const kind of ALARMS) {
+        const names = alarms.flatMap(({ is, name }) => (is === kind ? name : []));
+        console.log(
+          `  ${(names.length / SHOPS).toFixed(2)} nights with a ${kind} in a year: ${mostFrequent(names)}`,
+        );
+      }
+      const rates = Object.entries(major).map(([occasion, rate]) => `${occasion} ${rate.toFixed(1)}`);
+      console.log(`  of 100 losses of over half noticed: ${rates.join(', ')}`);
       console.log(
         `  ${noticed.toFixed(1)} of 100 losses of ${losses} noticed; missed: ${mostFrequent(missed)}`,
       );

@@ -17,6 +17,7 @@ const FRIENDLY: Schema = {
     reviews: 300,
     vouchers: 60,
   },
+  booms: { payments: 500 },
   fixed: { countries: 249, settings: 40, tax_rates: 12, categories: 35, staff: 8 },
   varies: { sessions: 3000 },
   queue: { jobs: 200, outgoing_mails: 50 },

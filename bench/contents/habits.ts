@@ -36,6 +36,12 @@ const HABITS = {
       return Math.max(0, now - removed);
     };
   },
+  /** The events of a young shop: they double in a few weeks, and nobody deletes any. */
+  booms(random, size) {
+    const daily = size * random.scale(0.05, 1);
+    let now = size;
+    return ({ activity }) => (now += random.times(daily * activity));
+  },
   /** Countries, settings. */
   fixed(random, size) {
     let now = size;
@@ -92,7 +98,9 @@ const HABITS = {
 export type Habit = keyof typeof HABITS;
 
 /** Those that have less only when a person deletes something: the others fluctuate. */
-const STEADY: readonly Habit[] = ['grows', 'grows, tidied', 'fixed'];
+const STEADY: readonly Habit[] = ['grows', 'grows, tidied', 'booms', 'fixed'];
+/** Those that empty and fill again by themselves. */
+export const REFILLING: readonly Habit[] = ['varies', 'queue', 'monthly'];
 
 /** A table or a folder: what it has tonight, and what can happen to it in the minute between a count and the dump. */
 export class Amount {

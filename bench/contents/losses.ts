@@ -9,6 +9,8 @@ export interface Loss {
   readonly damaged: Counted;
   /** The names that a finding may give; any is right if the whole is another one. */
   readonly names: readonly string[] | 'any';
+  /** Whether production has lost it too, so that its counts agree with the backup. */
+  readonly isInProduction?: boolean;
 }
 
 /** Damages tonight's backup. @param nights those before, too: `nights[index]` is tonight's */
@@ -68,6 +70,32 @@ export const largeLoss: Damage = (random, nights, index) => {
   if (damaged === undefined || numbersOf(backup[part], KIND[part])[name] === 0) return undefined;
   return { what: isGone ? 'gone' : share === 0 ? 'emptied' : 'a part', part, damaged, names: [name] };
 };
+
+/** When a loss is easily taken for something harmless. Each says whether a table or folder of a night is such a case. */
+export const OCCASIONS: Readonly<Record<string, (night: Night, index: number, name: string) => boolean>> = {
+  'any night': () => true,
+  'first week': (_, index) => index < 7,
+  'growing table': ({ habits }, _, name) => habits[name] === 'booms',
+  'first of a month': ({ backup }) => backup.database.takenAt.slice(8, 10) === '01',
+  migration: ({ isMigrated }) => isMigrated,
+};
+
+/** Over half, and more than five, of what a steady table or folder had the night before. Production shares every other loss. */
+export const majorLoss =
+  (isOccasion: (typeof OCCASIONS)[string]): Damage =>
+  (random, nights, index) => {
+    const night = nightAt(nights, index);
+    const part = random.pick(['database', 'uploads'] as const);
+    const name = random.pick(night.steady[part]);
+    const had = numbersOf(nightAt(nights, index - 1).backup[part], KIND[part])[name] ?? 0;
+    const has = numbersOf(night.backup[part], KIND[part])[name] ?? 0;
+    const what = random.pick(['gone', 'emptied', 'a part', 'a part']);
+    const left = what === 'a part' ? Math.floor(had * random.between(0, 0.5)) : 0;
+    if (had - left <= 5 || left >= has || !isOccasion(night, index, name)) return undefined;
+    const backup = night.backup[part];
+    const damaged = what === 'gone' ? remove(backup, part, [name]) : leave(backup, part, name, left / has);
+    return damaged && { what, part, damaged, names: [name], isInProduction: random.chance(0.5) };
+  };
 
 /** Any kind, also in what fluctuates, and as little as a hundredth. */
 const ANY: Readonly<Record<string, Damage>> = {

@@ -14,6 +14,8 @@ export interface Night {
   readonly production: Readonly<Record<Part, Counted>>;
   /** Names of what has less only when a person deletes something. */
   readonly steady: Readonly<Record<Part, readonly string[]>>;
+  /** Whether the database was migrated since the backup before. */
+  readonly isMigrated: boolean;
   /** By table or folder. */
   readonly habits: Readonly<Record<string, Habit>>;
 }
@@ -35,6 +37,7 @@ export function simulateYear({ isRough, seed }: Shop): Night[] {
   let release = 0;
   let untilMigration = random.whole(1, 40);
   let withoutBackup = 0;
+  let isMigrated = false;
   for (let index = 0; index < 365; index++) {
     const day = dayAt(new Date(start + index * DAY));
     database.pass(day);
@@ -43,13 +46,15 @@ export function simulateYear({ isRough, seed }: Shop): Night[] {
     if (isWorkingDay && random.chance(isRough ? 1 / 5 : 1 / 12)) release++;
     if (--untilMigration <= 0 && isWorkingDay) {
       database.migrate();
+      isMigrated = true;
       untilMigration = isRough ? random.whole(7, 28) : random.whole(20, 45);
       if (!isRough || random.chance(0.85)) release++;
     }
     if (isRough && random.chance(1 / 120)) database.changeByHand();
     if (random.chance(isRough ? 0.05 : 0.02)) withoutBackup = random.chance(0.1) ? random.whole(2, 10) : 1;
     if (withoutBackup-- > 0) continue;
-    nights.push(nightOf(day, `release ${release}`, database, uploads));
+    nights.push({ ...nightOf(day, `release ${release}`, database, uploads), isMigrated });
+    isMigrated = false;
   }
   return nights;
 }
@@ -60,7 +65,12 @@ function dayAt(date: Date): Day {
   return { date, activity: (isWeekend ? 0.25 : 1) * (isBeforeChristmas ? 2 : 1) };
 }
 
-function nightOf({ date }: Day, release: string, database: Database, uploads: Uploads): Night {
+function nightOf(
+  { date }: Day,
+  release: string,
+  database: Database,
+  uploads: Uploads,
+): Omit<Night, 'isMigrated'> {
   const takenAt = date.toISOString();
   const of = { takenAt, backup: `backup of ${takenAt.slice(0, 10)}`, release };
   return {

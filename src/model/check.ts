@@ -63,6 +63,8 @@ export type Observation =
       /** True if there is nothing to compare, as with the first backup. The check is shown as "not checked", and does not change the verdict. */
       readonly isOpen?: boolean;
       readonly excluded?: readonly Exclusion[];
+      /** With production and earlier backups. */
+      readonly comparison?: Comparison;
       readonly data?: DataFact;
       readonly findings?: readonly FindingFact[];
       /** @internal Its findings as data. */

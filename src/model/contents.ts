@@ -46,7 +46,10 @@ const Loss = z.object({
   now: z.number().nullable(),
   /** `before` is what production had when the backup was made. */
   ofProduction: z.literal(true).optional(),
+  /** It has a likely harmless cause, so it makes the drill inconclusive rather than red. */
+  isDoubt: z.literal(true).optional(),
 });
+export type Loss = Fact<typeof Loss>;
 
 /** The backups that a drill has seen in the repository. */
 const Retained = z.object({
@@ -83,25 +86,28 @@ export const Contents = z.object({
 });
 export type Contents = Fact<typeof Contents>;
 
-export interface Change extends Fact<typeof Loss> {
+export interface Change extends Loss {
   /** When the backup before was made, UTC. */
   readonly since: string;
-  /** False: it is listed only, since there is an ordinary reason for it. */
+  /** True if it keeps the drill from being green. Otherwise a fact or an acceptance explains it, and it is only listed. */
   readonly isLoss: boolean;
-  /** The ordinary reason, or more detail about a loss. */
+  /** Over half is gone, and the history has nothing like it. That is a loss even if production has lost as much. */
+  readonly isMajor?: true;
+  /** The reason, the likely cause of a doubt, or more detail about a loss. */
   readonly because?: string;
 }
 
-/**
- * A change that somebody has explained: production really deleted something. It covers this change, and no later one. What the backup leaves
- * out on purpose is missing from it each night, next to production.
- */
+/** A loss that somebody has explained. One with neither `once` nor `recurring` is from 0.4.0 or earlier, and covers up to twice the loss. */
 export const Accepted = z.object({
   /** The service or volume, as in the compose file. */
   of: z.string(),
-  ...Loss.shape,
+  ...Loss.omit({ isDoubt: true }).shape,
   /** When the backup with the change was made, UTC. */
   takenAt: z.iso.datetime(),
+  /** It covers this loss, and no larger or later one. */
+  once: z.literal(true).optional(),
+  /** It also covers later losses of the names that match this pattern, in which `*` stands for any text. */
+  recurring: z.string().optional(),
   because: z.string(),
   by: z.string(),
   at: utc,
@@ -120,7 +126,7 @@ export const ChangeFact = z.object({
   isHalved: z
     .literal(true)
     .optional()
-    .describe('no loss by the rules, but less than half is left, without a known reason'),
+    .describe('only in reports of older versions: less than half is left, and the drill passed it'),
 });
 export type ChangeFact = Fact<typeof ChangeFact>;
 

@@ -61,13 +61,19 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
         { ended: async ({ drills }) => void results.push(...drills) },
       ]);
       const [result] = results;
-      if (!result || (exitCode !== 0 && exitCode !== EXIT.finding)) return exitCode;
+      // A loss with a likely harmless cause leaves the drill inconclusive.
+      const hasLoss = lossesOf(await readContents(file), backups).length > 0;
+      if (
+        !result ||
+        (exitCode !== 0 && exitCode !== EXIT.finding && !(hasLoss && exitCode === EXIT.inconclusive))
+      )
+        return exitCode;
       const { checks, failure } = result;
       const failed = checks.filter(({ result }) => result === 'fail');
       if (isNewest) for (const check of failed) findings.add(nameInLedger(check));
       const isFinding = (check: StoredCheck): boolean =>
         findings.has(nameInLedger(check)) || isOfKind(check, 'has-all');
-      if (!failure && (exitCode === 0 || !failed.some(isFinding))) {
+      if (!failure && !hasLoss && (exitCode === 0 || !failed.some(isFinding))) {
         console.log(describeGood(drill.name, backups, newest, await readContents(file)));
         return 0;
       }

@@ -49,6 +49,7 @@ test('writes who accepted what, and why, next to the drill', async () => {
         before: 59_850,
         now: 0,
         takenAt: NIGHT.takenAt,
+        once: true,
         because,
         by: 'Ada',
       },
@@ -94,6 +95,24 @@ test('accepts that a backup was removed, and what is missing from the one that i
   expect(stdout).toContain(`accepted: ${text}`);
   const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
   expect(written).toMatchObject({ changes: [{ name, takenAt: removed.takenAt }, { name: 'order_items' }] });
+});
+
+test.for([
+  [[], { once: true }],
+  [['--recurring'], { recurring: 'events_*' }],
+] as const)('a pattern accepts the losses that match, with %j', async ([options, stored]) => {
+  const losses = ['events_01', 'events_02', 'orders'].map(
+    (name) => ({ kind: 'tables', name, before: 900, now: null, isDoubt: true }) as const,
+  );
+  await rememberContents(contentsFile(join(project, 'reports'), 'shop'), { db: [{ ...NIGHT, losses }] });
+  expect(await accept('db/event_*', ...options, '--because', 'expired')).toMatchObject({ exitCode: 64 });
+  expect(await accept('db/events_*', ...options, '--because', 'expired')).toMatchObject({ exitCode: 0 });
+  expect(JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8'))).toMatchObject({
+    changes: [
+      { name: 'events_01', ...stored },
+      { name: 'events_02', ...stored },
+    ],
+  });
 });
 
 test('refuses what is not missing, and names what is', async () => {

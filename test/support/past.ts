@@ -7,6 +7,7 @@ import { onTestFinished } from 'vitest';
 import { readAccepted, writeAccepted } from '../../src/pipeline/verify/trends/accepted.ts';
 import { contentsFile, readContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
+import type { Accepted } from '../../src/model/contents.ts';
 import { type Judged, type Past, readPast } from '../../src/pipeline/verify/application/findings.ts';
 import { reasonsOf } from './findings.ts';
 
@@ -38,11 +39,15 @@ export async function openNights(subject = '/subject') {
         reasons: findings.length > 0 ? findings : all,
       };
     },
-    /** Accepts all that the last night has found. */
-    accept: async (because: string): Promise<void> => {
+    /** Accepts all that the last night has found. @param scope `{}` stores it as 0.4.0 did */
+    accept: async (
+      because: string,
+      scope: Pick<Accepted, 'once' | 'recurring'> = { once: true },
+    ): Promise<void> => {
       const { losses = [], takenAt = '' } = (await readContents(file))[subject]?.at(-1) ?? {};
       const added = losses.map((loss) => ({
         ...loss,
+        ...scope,
         of: subject,
         takenAt,
         because,

@@ -2,7 +2,12 @@
 import { userInfo } from 'node:os';
 import { relative, resolve } from 'node:path';
 import { Command } from 'commander';
-import { acceptedFile, readAccepted, writeAccepted } from '../../pipeline/verify/trends/accepted.ts';
+import {
+  acceptedFile,
+  matchesPattern,
+  readAccepted,
+  writeAccepted,
+} from '../../pipeline/verify/trends/accepted.ts';
 import { findingOfChange } from '../../pipeline/verify/trends/change-finding.ts';
 import { lossOf } from '../../pipeline/verify/trends/gone.ts';
 import {
@@ -24,6 +29,7 @@ import { selectDrills } from '../../runner/select/drill-files.ts';
 
 interface Options {
   readonly because: string;
+  readonly recurring?: true;
   readonly by?: string;
   readonly reports: string;
   readonly ledgerBranch: string;
@@ -33,6 +39,7 @@ const examples = `
 Examples:
   swarm-drill accept shop db/order_items --because "moved to the archive"
   swarm-drill accept shop uploads/2024 --because "deleted after two years"
+  swarm-drill accept shop 'db/events_*' --recurring --because "old partitions are dropped each month"
   swarm-drill accept shop web:80 --because "needs single sign-on, which the lab can't reach"`;
 
 export const acceptSubcommand = new Command('accept')
@@ -42,9 +49,10 @@ export const acceptSubcommand = new Command('accept')
   .argument('<drill>', 'name of the drill that reported the finding')
   .argument(
     '<thing...>',
-    'table, directory, definition, column or service, as in the `accept` command that the report suggests',
+    'table, directory, definition, column or service, as in the `accept` command that the report suggests; `*` stands for any text',
   )
   .requiredOption('--because <reason>', 'the reason; it is recorded in the signed plans of later runs')
+  .option('--recurring', 'also accept later losses of the names that match (default: only this loss)')
   .option('--by <name>', 'who accepts the finding (default: your git user.name)')
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .option('--ledger-branch <branch>', 'branch on origin that holds the CI ledger', 'swarm-drill-ledger')
@@ -74,7 +82,7 @@ export const acceptSubcommand = new Command('accept')
       );
     const by = options.by ?? (await ownName());
     const accepted = things.flatMap((thing) => {
-      const meant = found.filter((one) => one.name === thing || `${one.of}/${one.name}` === thing);
+      const meant = select(found, thing, options.recurring);
       if (meant.length > 0) return meant;
       const names = found.map((one) => one.name);
       throw usage(
@@ -86,11 +94,30 @@ export const acceptSubcommand = new Command('accept')
     await writeAccepted(drill.file, [...(await readAccepted(drill.file)), ...added]);
     for (const one of added) console.log(`accepted: ${describeLoss(one, known[one.of])}`);
     console.log(
+      options.recurring
+        ? `Later losses of ${things.join(', ')} are accepted too.`
+        : 'A larger or later loss is reported again. To accept those too, repeat the command with --recurring.',
+    );
+    console.log(
       `Commit ${relative(process.cwd(), acceptedFile(drill.file))}: later runs of the drill ${name} read the accepted findings from this file.`,
     );
   });
 
 type Loss = Omit<Accepted, 'because' | 'by' | 'at'>;
+
+/** Returns the losses that a name or pattern stands for, with or without its service or volume. */
+function select(found: readonly Loss[], thing: string, isRecurring = false): Loss[] {
+  const matching = (matches: typeof matchesPattern): Loss[] =>
+    found.flatMap((one) => {
+      const patterns = thing.startsWith(`${one.of}/`) ? [thing.slice(one.of.length + 1), thing] : [thing];
+      const pattern = patterns.find((written) => matches(written, one.name));
+      if (pattern === undefined) return [];
+      return { ...one, ...(isRecurring ? { recurring: pattern } : { once: true as const }) };
+    });
+  // A name may contain a `*` itself.
+  const exact = matching((pattern, name) => pattern === name);
+  return exact.length > 0 ? exact : matching(matchesPattern);
+}
 
 const findLosses = (known: Readonly<Record<string, Memory>>): Loss[] =>
   Object.entries(known).flatMap(([of, memory]) =>
@@ -106,7 +133,11 @@ const lossesOfCheck = (of: string, nights: readonly CheckNight[]): Loss[] =>
 /** What the last drill of a database or volume found missing, in the backup or in its store. */
 function lossesOfBackups(of: string, nights: readonly Contents[]): Loss[] {
   const last = nights.findLast(({ isGone }) => !isGone);
-  const losses = (last?.losses ?? []).map((one) => ({ ...one, of, takenAt: last?.takenAt ?? '' }));
+  const losses = (last?.losses ?? []).map(({ isDoubt: _, ...one }) => ({
+    ...one,
+    of,
+    takenAt: last?.takenAt ?? '',
+  }));
   const gone = nights.slice(-1).filter(({ isGone }) => isGone);
   const lost = last?.retained?.lost;
   const older = lost ? [{ ...lossOfOlder(lost), of, takenAt: lost.until }] : [];

@@ -1,5 +1,5 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
-import { acceptCommand, readAccepted } from '../trends/accepted.ts';
+import { acceptCommand, isFromRelease, matchesPattern, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights, rememberCheckNight } from '../trends/check-nights.ts';
 import { contentsFile } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
@@ -20,6 +20,8 @@ export interface Finding extends Coded {
   readonly number: number;
   /** An acceptance of so many covers it. Default: `number`. */
   readonly coveredBy?: number;
+  /** The same for an acceptance of 0.4.0 or earlier, which covered more. Default: `coveredBy`. */
+  readonly coveredInRelease?: number;
 }
 
 /** Returns a `Past` that also turns the findings into remarks that production shares. */
@@ -82,24 +84,36 @@ export async function readPast(
 ): Promise<Past> {
   const drill = toDrillFile(drillFile).name;
   const file = reports && contentsFile(reports, drill);
+  // The comparison with production looks at everything each night, so a loss that it does not find is over.
+  const isComplete = subject.startsWith('/production/');
   const nights = file === undefined ? [] : await readCheckNights(file, subject);
-  const accepted = (await readAccepted(drillFile)).filter(
-    (one) => one.of === subject && !isOver(one, nights),
-  );
+  const all = (await readAccepted(drillFile)).filter(({ of }) => of === subject);
+  const accepted = all.filter((one) => one.recurring !== undefined || !isOver(one, nights));
+  const acceptedOnce = all.flatMap(({ once, name }) => (once ? name : []));
   return {
     usual: nights.at(-1)?.usual ?? {},
     isUpgrade,
     settle(finding) {
-      const { thing, is, number, coveredBy = number } = finding;
-      const consent = accepted.findLast(({ name, now }) => name === thing && coveredBy <= (now ?? 0));
-      return consent && is !== 'remark' ? asAccepted(finding, consent) : finding;
+      const consent = accepted.findLast((one) => covers(one, finding));
+      return consent && finding.is !== 'remark' ? asAccepted(finding, consent) : finding;
     },
     async conclude(judged) {
       if (isUpgrade) return observe(judged);
-      if (file !== undefined && isAside !== true) await rememberCheckNight(file, subject, toNight(judged));
+      const isAbsent = (name: string): boolean => !judged.findings.some(({ thing }) => thing === name);
+      const sound = judged.sound ?? (isComplete && judged.compared > 0 ? acceptedOnce.filter(isAbsent) : []);
+      if (file !== undefined && isAside !== true)
+        await rememberCheckNight(file, subject, toNight({ ...judged, sound }));
       return observe(judged, (thing) => acceptCommand(drill, thing, reports));
     },
   };
+}
+
+function covers(consent: Accepted, finding: Finding): boolean {
+  const { thing, number, coveredBy = number, coveredInRelease = coveredBy } = finding;
+  if (consent.recurring !== undefined) return matchesPattern(consent.recurring, thing);
+  return (
+    consent.name === thing && (isFromRelease(consent) ? coveredInRelease : coveredBy) <= (consent.now ?? 0)
+  );
 }
 
 const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { Accepted } from '../../../model/contents.ts';
 import { besideDrill } from '../../../support/beside-drill.ts';
+import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { parseFile } from '../../../support/parse-file.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { DEFAULT_REPORTS, programFrom } from '../../../support/project.ts';
@@ -31,6 +32,13 @@ export async function writeAccepted(drillFile: string, changes: readonly Accepte
   const text = JSON.stringify({ accepted: 1, changes }, undefined, 2);
   await writeAtomically(acceptedFile(drillFile), `${text}\n`);
 }
+
+/** Whether 0.4.0 or an earlier version has stored it. It keeps the wider meaning that it had then. */
+export const isFromRelease = ({ once, recurring }: Accepted): boolean => !once && recurring === undefined;
+
+/** `*` stands for any text. */
+export const matchesPattern = (pattern: string, name: string): boolean =>
+  new RegExp(`^${pattern.split('*').map(escapeRegExp).join('.*')}$`, 's').test(name);
 
 /** Returns the command that accepts what a drill has found. @param reports the directory of all runs */
 export function acceptCommand(drill: string, thing: string, reports = DEFAULT_REPORTS): string {

@@ -4,7 +4,6 @@ import type { Finding } from '../../../model/finding.ts';
 import { findingOfChange, folderIn } from './change-finding.ts';
 import type { Compared } from './compared.ts';
 import { OLDER_BACKUPS } from './retention.ts';
-import { FEW } from './series.ts';
 import { BECAUSE } from './wording/because.ts';
 import { describeNewFiles, describeNewRows, found } from './wording/changes.ts';
 
@@ -16,11 +15,11 @@ export interface ListedChange extends Omit<ChangeFact, 'text'> {
 }
 
 /**
- * Returns the losses, then what has ordinary reasons, then what grew, the largest first.
+ * Returns the losses, then what is explained, then what grew, the largest first. A doubt has an `accept` command, but not `isLoss`.
  * @param accept returns the command that accepts a loss of this name
  */
 export function describeChanges(
-  { of, now, before, accepted, production }: Compared,
+  { of, now, before, accepted }: Compared,
   changes: readonly Change[],
   accept: (name: string) => string,
 ): ListedChange[] {
@@ -29,7 +28,7 @@ export function describeChanges(
     .filter((change) => change.isLoss || !isGenerated(change))
     .map((change) => ({
       finding: findingOfChange(of, change, now),
-      isLoss: change.isLoss,
+      isLoss: change.isLoss && !change.isDoubt,
       ...(change.kind === 'flaws' && change.name === OLDER_BACKUPS && { isOfRepository: true as const }),
       // A bare name would accept the losses of that name in all databases and volumes.
       ...(change.isLoss && { accept: accept(`${of}/${change.name}`) }),
@@ -47,10 +46,10 @@ export function describeChanges(
     .map((one) => {
       const reason = reasons.find(({ kind, name }) => kind === one.kind && name === one.name)?.because;
       const because = reason === undefined ? {} : { because: BECAUSE.accepted(reason) };
-      const finding = findingOfChange(of, { ...one, ...because, since: last.takenAt }, now);
-      const isHalved =
-        reason === undefined && !production?.amounts[one.kind] && -one.grown > Math.max(one.now, FEW);
-      return { finding, isLoss: false, ...(isHalved && { isHalved }) };
+      return {
+        finding: findingOfChange(of, { ...one, ...because, since: last.takenAt }, now),
+        isLoss: false,
+      };
     });
   return [...described, ...explained, ...describeGenerated(of, last, now), ...grown].slice(0, MOST);
 }

@@ -7,13 +7,13 @@ import {
   type Contents,
   isChunk,
 } from '../../../model/contents.ts';
-import { findArchived, reasonFor } from './reasons.ts';
-import { keyOf, type Known, lowestUsual, readSeries } from './series.ts';
-import { ALL, countTogether, total } from './count-files.ts';
+import { findStanding } from './reasons.ts';
+import { FEW, judgeFall, keyOf, type Known, readSeries } from './series.ts';
+import { ALL, countTogether, DUMP, total } from './count-files.ts';
 import { BECAUSE } from './wording/because.ts';
 
 /**
- * Returns what the backups before had, and this one has not: the largest loss first, then what has an ordinary reason. A loss is found again
+ * Returns what the backups before had, and this one has not: the largest loss first, then what an acceptance covers. A loss is found again
  * each night, until it is accepted or comes back. Backups made after this one do not count.
  */
 export function compareContents(
@@ -27,7 +27,7 @@ export function compareContents(
   for (const one of nights) {
     const losses = one.losses ?? findMissing(known, one, accepted).filter(({ isLoss }) => isLoss);
     const open = losses.filter((loss) => !isAccepted(accepted, loss, one, known.at(-1)));
-    known.push({ ...one, missing: new Map(open.map((loss) => [keyOf(loss.kind, loss.name), loss.before])) });
+    known.push({ ...one, missing: new Map(open.map((loss) => [keyOf(loss.kind, loss.name), loss])) });
   }
   return findMissing(known, tonight, accepted)
     .filter(({ name }) => !isChunk(name))
@@ -60,44 +60,41 @@ export const isAccepted = (
 function findMissing(known: readonly Known[], now: Contents, accepted: readonly Accepted[]): Change[] {
   const last = known.at(-1);
   if (!last) return [];
-  const isNew = ({ kind, name }: Change): boolean => !last.missing.has(keyOf(kind, name));
-  const series = readSeries('tables', known);
   const { changed, hashes } = findChanged(known, now);
-  const because = reasonFor(last, now, { series, hashes });
-  const explain = (changes: readonly Change[], most: number, reason = because): Change[] => {
-    const isFew = changes.filter(isNew).length <= most;
-    return changes.map((one) =>
-      reason !== undefined && isFew && isNew(one) ? { ...one, isLoss: false, because: reason } : one,
-    );
-  };
   const amounts = (Object.keys(AMOUNTS) as AmountKind[]).flatMap((kind) =>
     findFewer(kind, known, now, accepted),
   );
-  const isGone = ({ kind, now: left }: Change): boolean => kind === 'tables' && left === null;
-  const tables = amounts.filter(isGone);
-  const folders = amounts.filter(({ kind }) => kind === 'folders');
-  const archived = findArchived(
-    folders.filter((one) => one.now === null && isNew(one)),
-    Object.keys(last.amounts.folders ?? {}),
-    accepted,
-  );
-  const isArchived = ({ kind, name }: Change): boolean => kind === 'folders' && archived.has(name);
+  const tables = amounts.filter(({ kind, now: left }) => kind === 'tables' && left === null);
   // What belongs to a table that is gone itself is not listed; nor are the bytes of a folder that lost files.
   const own = changed.filter(({ name }) => !tables.some((table) => name.endsWith(` of ${table.name}`)));
+  const hasLostFiles = (name: string) => amounts.some((one) => one.kind === 'folders' && one.name === name);
   const rest = amounts.filter(
-    (one) =>
-      !isGone(one) &&
-      !isArchived(one) &&
-      !(one.kind === 'bytes' && folders.some(({ name }) => name === one.name)),
+    (one) => !tables.includes(one) && !(one.kind === 'bytes' && hasLostFiles(one.name)),
   );
-  return [
-    // A migration drops a few tables; what takes many of them is a loss, whatever else happened that day.
-    ...explain(tables, Math.max(3, series.size / 4)),
-    ...explain(own, Math.max(10, hashes.size / 4)),
-    ...explain(folders.filter(isArchived), Infinity, BECAUSE.archived),
+
+  // A definition that was missing and is back is not new.
+  const hasNew = hashes.size > 0 && Object.keys(now.definitions ?? {}).some((name) => !hashes.has(name));
+  const mayBeMigration = hasNew || last.release !== now.release;
+  /** A migration drops a few tables or definitions. What takes more than `most` is red, whatever else happened that day. */
+  const suspectMigration = (changes: readonly Change[], most: number): Change[] =>
+    changes.map((one) =>
+      mayBeMigration && changes.length <= most && !last.missing.has(keyOf(one.kind, one.name))
+        ? { ...one, isDoubt: true, because: BECAUSE.mayBeMigration }
+        : one,
+    );
+  const all = [
+    ...suspectMigration(tables, Math.max(3, Object.keys(last.amounts.tables ?? {}).length / 4)),
+    ...suspectMigration(own, Math.max(10, hashes.size / 4)),
     ...rest,
     ...findFlaws(known, now),
   ].filter((one) => !isAccepted(accepted, one, now, last));
+  return all.map((one) => {
+    const consent = findStanding(accepted, one, { all, last, now });
+    if (consent) return { ...one, isLoss: false, because: BECAUSE.accepted(consent.because) };
+    const open = last.missing.get(keyOf(one.kind, one.name));
+    const isSameDoubt = open?.isDoubt && (one.now ?? -1) >= (open.now ?? -1);
+    return isSameDoubt ? { because: BECAUSE.stillOpen, ...one, isDoubt: true } : one;
+  });
 }
 
 function findFewer(
@@ -109,20 +106,19 @@ function findFewer(
   const numbers = now.amounts[kind];
   if (!numbers) return [];
   const isTable = kind === 'tables';
-  // Neither files that somebody deleted nor most of a large table say anything about the little that is left.
-  const partsOf = (name: string, number: number): number[] =>
-    accepted
-      .filter((one) => kind !== 'bytes' && one.kind === kind && one.name === name)
-      .flatMap(({ before, now: left }) => (before && number >= before / 2 ? 1 - (left ?? 0) / before : []));
-  return [...readSeries(kind, known)].flatMap(([name, series]) => {
+  return [...readSeries(kind, known)].flatMap(([name, series]): Change[] => {
     const { at: since, number: before } = series.usual.at(-1) ?? { at: '', number: 0 };
-    const left = numbers[name] ?? null;
-    const isGone = isTable && left === null;
-    const number = (left ?? 0) + goneWithFiles(kind, name, known.at(-1) ?? now, now);
-    const isFewer =
-      number < before &&
-      number < lowestUsual(series, now.takenAt, { accepted: partsOf(name, before), isTable });
-    return isGone || isFewer ? [{ kind, name, before, now: left, since, isLoss: true }] : [];
+    const change = { kind, name, before, now: numbers[name] ?? null, since, isLoss: true };
+    if (isTable && change.now === null) return [{ ...change, ...(before > FEW && { isMajor: true }) }];
+    const number = (change.now ?? 0) + goneWithFiles(kind, name, known.at(-1) ?? now, now);
+    if (number >= before) return [];
+    const own = accepted.filter((one) => one.kind === kind && one.name === name);
+    const fall = judgeFall(series, { at: now.takenAt, number }, own, isTable);
+    // The floor counts files, not bytes: a single log or journal shrinks in ordinary use.
+    const isSmall = kind === 'bytes' && name !== DUMP && (now.amounts.folders?.[name] ?? 0) <= FEW;
+    if (!fall || (isSmall && !fall.isRed && series.missing.length === 0)) return [];
+    const doubt = { isDoubt: true, because: fall.cause } as const;
+    return [{ ...change, ...(fall.isMajor && !isSmall && { isMajor: true }), ...(!fall.isRed && doubt) }];
   });
 }
 
@@ -191,7 +187,7 @@ export const byAge = (one: Contents, other: Contents): number => one.takenAt.loc
 export const partMissing = ({ before, now }: Pick<Change, 'before' | 'now'>): number =>
   before === null || before === 0 ? 1 : Math.min(1, Math.abs(before - (now ?? 0)) / before);
 
-/** For `sort`: losses before what has an ordinary reason, then by the part that is missing. */
+/** For `sort`: losses before what is explained, then by the part that is missing. */
 export const largestFirst = (one: Change, other: Change): number =>
   Number(other.isLoss) - Number(one.isLoss) ||
   partMissing(other) - partMissing(one) ||

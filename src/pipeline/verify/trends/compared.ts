@@ -1,6 +1,5 @@
 // Everything that a restored database or volume is compared with.
-import type { Accepted, Contents } from '../../../model/contents.ts';
-import type { Deletion } from './deleted-together.ts';
+import type { Accepted, Change, Contents } from '../../../model/contents.ts';
 import type { Production } from './production.ts';
 
 export interface Compared {
@@ -14,5 +13,8 @@ export interface Compared {
   readonly production: Production | undefined;
   /** The kinds of `production` that come from a manifest. The check `matches-production` reports their shortfalls. */
   readonly inManifest?: readonly string[];
-  readonly deletions?: readonly Deletion[];
+  /** What has lost about as many rows as files. */
+  readonly deletions?: readonly Pick<Change, 'kind' | 'name'>[];
+  /** Whether the drill rehearses new images. Another server version has other definitions for the same dump. */
+  readonly isUpgrade?: boolean;
 }

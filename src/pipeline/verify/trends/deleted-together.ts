@@ -1,75 +1,30 @@
-// Finds files that went with their rows. A faulty backup loses one or the other; an application deletes both.
-import type { Change, Contents, Numbers } from '../../../model/contents.ts';
-import { countTogether, decreases, total } from './count-files.ts';
-import { BECAUSE } from './wording/because.ts';
+// Finds files that went with their rows, which is a likely cause of a loss: a faulty backup loses one or the other, an application both.
+import type { Compared } from './compared.ts';
+import { countTogether, decreases } from './count-files.ts';
 
-/** A database or a volume. */
-interface History {
-  readonly of: string;
-  readonly now: Contents;
-  /** Oldest first. */
-  readonly before: readonly Contents[];
-}
-
-/** A decrease since the previous backup, with its explanation. */
-export type Deletion = Required<Pick<Change, 'kind' | 'name' | 'since' | 'because'>> & {
-  readonly of: string;
-};
-
-/** @param namesFiles whether a column of the table matches the names of restored files */
+/**
+ * Returns the tables and folders that have lost about as many rows as files since the previous backup.
+ * @param namesFiles whether a column of the table matches the names of restored files
+ */
 export function findDeletedTogether(
-  all: readonly History[],
+  all: readonly Pick<Compared, 'of' | 'now' | 'before'>[],
   namesFiles: (table: string) => boolean,
-): Deletion[] {
-  const shrunk = all.map(({ of, now, before }) => {
-    const [{ amounts } = now, last = now] = countTogether([now, ...before.slice(-1)]);
-    const rows = decreases(last.amounts.tables, amounts.tables);
-    // Another installation also has fewer of both, but it lacks most of the database.
-    const isSameDatabase = total(rows) * 2 <= total(last.amounts.tables);
-    return {
-      source: { of, since: last.takenAt },
-      rows: total(rows),
-      dumps: Object.keys(amounts.bytes ?? {}),
-      tables: groupsOf(rows, (table) => isSameDatabase && namesFiles(table)),
-      folders: groupsOf(decreases(last.amounts.folders, amounts.folders), () => true),
-    };
-  });
-  const tables = shrunk.flatMap((database) => database.tables.map((group) => ({ ...database, ...group })));
-  const folders = shrunk.flatMap(({ source, folders: groups }) =>
-    groups.map((group) => ({ source, ...group })),
+) {
+  /** Each alone, and all together: the files of one table may be spread over several directories, and the reverse. */
+  const groupsOf = (kind: 'tables' | 'folders') => {
+    const shrunk = all.flatMap(({ of, now, before }) => {
+      const [tonight = now, last = now] = countTogether([now, ...before.slice(-1)]);
+      return Object.entries(decreases(last.amounts[kind], tonight.amounts[kind]))
+        .filter(([name]) => kind === 'folders' || namesFiles(name))
+        .map(([name, gone]) => ({ of, kind, name, gone }));
+    });
+    return [...shrunk.map((one) => [one]), shrunk];
+  };
+  const sum = (group: readonly { gone: number }[]) => group.reduce((total, { gone }) => total + gone, 0);
+  const folders = groupsOf('folders');
+  return groupsOf('tables').flatMap((rows) =>
+    folders.flatMap((files) =>
+      Math.abs(sum(files) - sum(rows)) <= sum(rows) / 10 ? [...rows, ...files] : [],
+    ),
   );
-  return tables.flatMap((table) =>
-    folders
-      .filter(({ gone }) => isAbout(gone, table.gone))
-      .flatMap((folder) => {
-        const ofFiles = {
-          ...folder.source,
-          because: BECAUSE.filesWentWithRows(table.names),
-        };
-        const ofRows = { ...table.source, because: BECAUSE.rowsWentWithFiles(folder.source.of) };
-        return [
-          ...each('folders', folder.names, ofFiles),
-          ...each('bytes', folder.names, ofFiles),
-          ...each('tables', table.names, ofRows),
-          ...each('bytes', isAbout(table.rows, table.gone) ? table.dumps : [], ofRows),
-        ];
-      }),
-  );
-}
-
-const each = (
-  kind: Change['kind'],
-  names: readonly string[],
-  rest: Omit<Deletion, 'kind' | 'name'>,
-): Deletion[] => names.map((name) => ({ ...rest, kind, name }));
-
-const isAbout = (one: number, other: number): boolean => Math.abs(one - other) <= other / 10;
-
-/** Returns each alone, and all together: the files of one table may be spread over several directories, and the reverse. */
-function groupsOf(numbers: Numbers, isWanted: (name: string) => boolean) {
-  const wanted = Object.entries(numbers).filter(([name]) => isWanted(name));
-  return [...wanted.map((one) => [one]), ...(wanted.length > 1 ? [wanted] : [])].map((group) => ({
-    names: group.map(([name]) => name),
-    gone: total(Object.fromEntries(group)),
-  }));
 }

@@ -1,16 +1,17 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
 import type { Observation } from '../../../model/check.ts';
-import type { Change, Contents, Counted } from '../../../model/contents.ts';
-import type { Finding } from '../../../model/finding.ts';
-import { notChecked, observed } from '../../../model/observation.ts';
+import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
+import { type Finding, withAdvice } from '../../../model/finding.ts';
+import { notChecked, observed, unproven } from '../../../model/observation.ts';
+import { isFromRelease, matchesPattern } from './accepted.ts';
 import { describeChanges, type ListedChange } from './change-facts.ts';
 import { isOfOneObject } from './change-finding.ts';
 import { compareContents, partMissing } from './compare.ts';
 import type { Compared } from './compared.ts';
 import { compareWithProduction, type Production } from './production.ts';
-import { settleChanges } from './settle.ts';
+import { has, settleChanges } from './settle.ts';
 import { BECAUSE } from './wording/because.ts';
-import { describeNoLoss, found } from './wording/comparison.ts';
+import { ADVICE_ON_DOUBT, describeNoLoss, found } from './wording/comparison.ts';
 
 /** @param accept returns the command that accepts a loss of this name @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
 export function observeChanges(
@@ -30,6 +31,12 @@ export function observeChanges(
     ...describeChanges(compared, changes, accept),
   ];
   const differences = listed.flatMap(({ finding, isLoss }) => (isLoss ? finding : []));
+  const doubts = listed.flatMap(({ finding, isLoss, accept: command }) =>
+    isLoss || command === undefined
+      ? []
+      : { ...withAdvice(finding, ADVICE_ON_DOUBT), is: 'doubt' as const, accept: command },
+  );
+  const remarks = listed.flatMap(({ finding, accept: command }) => (command === undefined ? finding : []));
   const comparison = {
     of,
     production: production !== undefined,
@@ -37,14 +44,15 @@ export function observeChanges(
     last: last ?? null,
     changes: listed.map(({ finding, ...fact }) => ({ text: finding.text, ...fact })),
   };
+  const beside = { comparison, findings: doubts, remarks };
+  if (differences.length === 0 && doubts.length > 0) return unproven(doubts, beside);
   return observed({
     compared: comparable,
     differences,
     ...(differences.length === 0 && {
       detail: describeNoLoss(comparison, { isFurther: isAnyReported(compared, changes) }),
     }),
-    comparison,
-    remarks: listed.flatMap(({ finding, isLoss }) => (isLoss ? [] : finding)),
+    ...beside,
   });
 }
 
@@ -73,10 +81,6 @@ function countComparable({ now, before, production }: Compared, changes: readonl
   return keys.size;
 }
 
-type Named = Pick<Change, 'kind' | 'name'>;
-const has = (those: readonly Named[], { kind, name }: Named): boolean =>
-  those.some((one) => one.kind === kind && one.name === name);
-
 const findShortfalls = ({ production, now, before }: Compared): readonly Change[] =>
   production ? compareWithProduction(production, now, before) : [];
 
@@ -86,17 +90,35 @@ export const kindsIn = (production: Production | undefined): string[] => [
   ...(production?.definitions ? ['definitions'] : []),
 ];
 
+/** What a backup leaves out on purpose is missing next to production each night. */
+function coversShortfall(consent: Accepted, change: Change): boolean {
+  if (!consent.ofProduction || consent.kind !== change.kind) return false;
+  if (consent.recurring !== undefined) return matchesPattern(consent.recurring, change.name);
+  return (
+    consent.name === change.name &&
+    partMissing(change) <= partMissing(consent) * (isFromRelease(consent) ? 2 : 1)
+  );
+}
+
 /** Losses first. */
 export function listChanges(compared: Compared): Change[] {
   const { of, now, before, accepted, inManifest = [] } = compared;
   const own = accepted.filter((one) => one.of === of);
-  const isLeftOut = (change: Change): boolean =>
-    own.some((one) => one.ofProduction && has([one], change) && partMissing(change) <= partMissing(one) * 2);
   const shortfalls = findShortfalls(compared).filter(({ isLoss }) => isLoss);
-  const missing = shortfalls.filter((one) => !inManifest.includes(one.kind) && !isLeftOut(one));
-  const guesses = compareContents(before, now, own).filter((change) => !has(missing, change));
-  const since = settleChanges(guesses, compared).map((change) =>
-    has(shortfalls, change) ? { ...change, isLoss: false, because: BECAUSE.reported } : change,
+  const missing = shortfalls.filter(
+    (one) => !inManifest.includes(one.kind) && !own.some((consent) => coversShortfall(consent, one)),
+  );
+  const fallen = compareContents(before, now, own).filter((change) => !has(missing, change));
+  /** A shortfall stands for the fall, unless production's number is an estimate, or has halved as well. */
+  const isReported = (change: Change): boolean =>
+    shortfalls.some(
+      (one) =>
+        has([one], change) &&
+        one.because !== BECAUSE.unconfirmedEstimate &&
+        !(change.isMajor && (one.before ?? 0) * 2 < (change.before ?? 0)),
+    );
+  const since = settleChanges(fallen, compared).map((change) =>
+    isReported(change) ? { ...change, isLoss: false, because: BECAUSE.reported } : change,
   );
   // Some flaws need no comparison: the next insert fails.
   const faults = Object.entries(now.flaws)
@@ -112,12 +134,13 @@ export const withFindings = (compared: Compared, changes: readonly Change[]): Co
   ...compared.now,
   losses: changes
     .filter(({ isLoss }) => isLoss)
-    .map(({ kind, name, before, now, ofProduction }) => ({
+    .map(({ kind, name, before, now, ofProduction, isDoubt }) => ({
       kind,
       name,
       before,
       now,
       ...(ofProduction && { ofProduction }),
+      ...(isDoubt && { isDoubt }),
     })),
   ...(compared.production && {
     belowProduction: findShortfalls(compared).flatMap(({ kind, name, isLoss, now }) =>

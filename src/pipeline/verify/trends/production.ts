@@ -2,7 +2,7 @@
 import type { AmountKind, Change, Contents, Counted, Numbers } from '../../../model/contents.ts';
 import { largestFirst } from './compare.ts';
 import { ALL, total } from './count-files.ts';
-import { explainShortfall, type TableFacts, type Timing } from './tolerance.ts';
+import { judgeShortfall, type TableFacts, type Timing } from './tolerance.ts';
 
 export interface Production extends Counted, Timing {
   readonly tables?: Readonly<Record<string, TableFacts>>;
@@ -33,20 +33,11 @@ export function compareWithProduction(
       const facts = production.tables?.[name];
       const isGone = kind === 'tables' && has === null;
       if (!isGone && (facts?.isUnknown || (has ?? 0) >= had)) continue;
-      const because =
+      const judged =
         isGone || programs?.[name] !== undefined
-          ? undefined
-          : explainShortfall({ ...facts, kind, name, had, has: has ?? 0 }, production, before);
-      changes.push({
-        kind,
-        name,
-        before: had,
-        now: has,
-        since: now.takenAt,
-        isLoss: because === undefined,
-        ofProduction: true,
-        ...(because !== undefined && { because }),
-      });
+          ? { isLoss: true }
+          : judgeShortfall({ ...facts, kind, name, had, has: has ?? 0 }, production, before);
+      changes.push({ kind, name, before: had, now: has, since: now.takenAt, ofProduction: true, ...judged });
     }
   }
   return [...changes.sort(largestFirst), ...findMissingDefinitions(production, now)];

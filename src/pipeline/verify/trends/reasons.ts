@@ -1,55 +1,40 @@
-// Ordinary reasons why something is gone: the application has changed its database, or somebody has archived old folders.
+// Which later losses an acceptance covers: those of a pattern with `--recurring`, and those that 0.4.0 let pass.
 import type { Accepted, Change, Contents } from '../../../model/contents.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
-import type { Known, Series } from './series.ts';
-import { BECAUSE } from './wording/because.ts';
+import { isFromRelease, matchesPattern } from './accepted.ts';
 
-/** The tables in which Rails, Django, Flyway, Liquibase, Prisma and others list what has changed the schema. */
-const MIGRATIONS = /migration|schema_history|schema_version|changelog|goose_db_version/i;
-
-/** Returns why something may be gone from the database since the backup before, if there is a reason. */
-export function reasonFor(
-  last: Known,
-  { amounts: { tables = {} }, definitions = {}, release }: Contents,
-  known: { readonly series: ReadonlyMap<string, Series>; readonly hashes: ReadonlyMap<string, string> },
-): string | undefined {
-  const migrations = [...known.series].flatMap(([name, { usual }]) => {
-    const { number = 0 } = usual.at(-1) ?? {};
-    return MIGRATIONS.test(name) && number > 1 ? { name, hasGrown: (tables[name] ?? 0) > number } : [];
-  });
-  const grown = migrations.find(({ hasGrown }) => hasGrown);
-  if (grown) return BECAUSE.migrated(grown.name);
-  // One that was missing and is back is not new.
-  if (known.hashes.size > 0 && Object.keys(definitions).some((name) => !known.hashes.has(name)))
-    return BECAUSE.newDefinitions;
-  // A new image without a migration, where migrations are listed, has changed nothing in the database.
-  return migrations.length === 0 && last.release !== release ? BECAUSE.newRelease : undefined;
+/** Returns the acceptance that covers one of tonight's losses. @param all tonight's losses @param last the backup before */
+export function findStanding(
+  accepted: readonly Accepted[],
+  { kind, name, now: left }: Change,
+  { all, last, now }: { readonly all: readonly Change[]; readonly last: Contents; readonly now: Contents },
+): Accepted | undefined {
+  const gone = all.filter((one) => one.kind === kind && one.now === null).map((one) => one.name);
+  const ofKind = accepted.filter((one) => one.kind === kind);
+  const isRecurring = ({ recurring = '', ofProduction, takenAt, now: leftThen }: Accepted): boolean => {
+    const matches = (one: string): boolean => matchesPattern(recurring, one);
+    if (ofProduction || takenAt > now.takenAt || !matches(name)) return false;
+    // A purged table may not vanish. An empty folder is not listed, so it looks as if it had.
+    if (leftThen !== null) return left !== null || kind !== 'tables';
+    if (left !== null || kind === 'flaws' || kind === 'definitions') return left === null;
+    // That old partitions are dropped does not cover the loss of all of them.
+    return gone.filter(matches).length === 1 || Object.keys(now.amounts[kind] ?? {}).some(matches);
+  };
+  /** The oldest folders of a series such as `2026-02`, `2026-03`, and no more of them than were accepted in one night. */
+  const isArchived = ({ takenAt }: Accepted): boolean => {
+    const isOfSeries = (one: string): boolean => /\d/.test(one) && seriesOf(one) === seriesOf(name);
+    const names = kind === 'folders' ? gone.filter(isOfSeries) : [];
+    const then = ofKind.filter((one) => one.takenAt === takenAt && one.now === null && isOfSeries(one.name));
+    const series = Object.keys(last.amounts.folders ?? {}).filter(isOfSeries);
+    const oldest = series.toSorted().slice(0, names.length);
+    return names.includes(name) && then.length >= names.length && names.every((one) => oldest.includes(one));
+  };
+  return ofKind.findLast((one) => (isFromRelease(one) ? isArchived(one) : !one.once && isRecurring(one)));
 }
 
-/** `2026-02` and `2026-03` are in one series. */
 const seriesOf = (name: string): string => name.replaceAll(/\d+/g, '#');
 
-/** Returns the names of folders that are gone as others before them, with consent: the oldest of their series, and no more than then. */
-export function findArchived(
-  gone: readonly Change[],
-  known: readonly string[],
-  accepted: readonly Accepted[],
-): ReadonlySet<string> {
-  const before = accepted.filter(({ kind, now }) => kind === 'folders' && now === null);
-  const bySeries = groupBy(
-    gone.map(({ name }) => name),
-    seriesOf,
-  );
-  const archived = [...bySeries].filter(([series, names]) => {
-    const same = before.filter(({ name }) => seriesOf(name) === series && name !== series);
-    const nights = [...groupBy(same, ({ takenAt }) => takenAt).values()];
-    const oldest = known
-      .filter((name) => seriesOf(name) === series)
-      .toSorted()
-      .slice(0, names.length);
-    return (
-      nights.some(({ length }) => length >= names.length) && names.every((name) => oldest.includes(name))
-    );
-  });
-  return new Set(archived.flatMap(([, names]) => names));
+/** An acceptance of 0.4.0 covers twice its share of a table or folder that is about as large as it was then. */
+export function allowsDouble(one: Accepted, had: number, left: number): boolean {
+  if (!isFromRelease(one) || one.kind === 'bytes' || !one.before || had < one.before / 2) return false;
+  return left >= had * (1 - 2 * (1 - (one.now ?? 0) / one.before));
 }

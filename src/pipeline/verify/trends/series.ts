@@ -1,15 +1,18 @@
-// What one number was in the backups before, such as the rows of a table, and how few of it are usual.
-import type { AmountKind, Contents } from '../../../model/contents.ts';
+// What one number was in the backups before, such as the rows of a table, and whether tonight's number is a loss.
+import type { Accepted, AmountKind, Contents, Loss } from '../../../model/contents.ts';
+import { allowsDouble } from './reasons.ts';
+import { BECAUSE } from './wording/because.ts';
 
-/** A backup, with the names of what is missing from it by their kind: that is no measure for the next one. */
 export interface Known extends Contents {
-  readonly missing: ReadonlyMap<string, number | null>;
+  /** Its open losses, by `keyOf`. They are no measure for the next backup. */
+  readonly missing: ReadonlyMap<string, Loss>;
 }
 export const keyOf = (kind: string, name: string): string => `${kind} ${name}`;
 
 interface Night {
   readonly at: string;
   readonly number: number;
+  readonly isDoubt?: true | undefined;
 }
 
 export interface Series {
@@ -22,21 +25,23 @@ export interface Series {
 /** Returns those of a kind by name. A folder that is not listed has no files; a table that is not there is forgotten. */
 export function readSeries(kind: AmountKind, backups: readonly Known[]): ReadonlyMap<string, Series> {
   const all = new Map<string, Record<keyof Series, Night[]>>();
-  for (const { takenAt: at, amounts, missing: lost } of backups) {
+  for (const { takenAt: at, amounts, missing: lost, losses, belowProduction } of backups) {
     const numbers = amounts[kind];
     if (!numbers) continue;
     for (const name of Object.keys(numbers)) if (!all.has(name)) all.set(name, { usual: [], missing: [] });
     for (const [name, { usual, missing }] of all) {
       const night = { at, number: numbers[name] ?? 0 };
-      const had = lost.size === 0 ? undefined : beforeLoss(lost, kind, name);
-      if (had !== undefined) {
+      const loss = lost.size === 0 ? undefined : lossOf(lost, kind, name);
+      // A fall that only the comparison with production has reported is no measure either.
+      const isReported = belowProduction?.includes(name) && !losses?.some((one) => one.name === name);
+      if (loss) {
         // The backup that had it may no longer be known.
-        if (usual.length === 0) usual.push({ at, number: had ?? 0 });
-        missing.push(night);
+        if (usual.length === 0) usual.push({ at, number: loss.before ?? 0 });
+        missing.push({ ...night, isDoubt: loss.isDoubt });
       } else if (kind === 'tables' && !(name in numbers)) all.delete(name);
-      else {
-        usual.push(night);
-        if (missing.length > 0) missing.length = 0;
+      else if (!isReported || night.number >= (usual.at(-1)?.number ?? 0)) {
+        // A doubtful fall that is over shows what is usual. A red one may have been a faulty backup.
+        usual.push(...missing.splice(0).filter(({ isDoubt }) => isDoubt), night);
       }
     }
   }
@@ -44,52 +49,69 @@ export function readSeries(kind: AmountKind, backups: readonly Known[]): Readonl
 }
 
 /** The bytes of a folder that lost files are not listed as a loss of their own. */
-const beforeLoss = (lost: Known['missing'], kind: AmountKind, name: string) =>
+const lossOf = (lost: Known['missing'], kind: AmountKind, name: string) =>
   lost.get(keyOf(kind, name)) ?? (kind === 'bytes' ? lost.get(keyOf('folders', name)) : undefined);
 
 const DAY = 86_400_000;
 const msBetween = (from: string, to: string): number => Date.parse(to) - Date.parse(from);
-/** Before this many backups, nobody knows whether something only ever grows. */
+/** A week of backups has seen a weekend. Before that, nobody knows whether something only ever grows. */
 export const KNOWN_AFTER = 7;
 /** So many rows or files come and go anywhere. */
 export const FEW = 5;
 
 /**
- * Returns how many there have to be: fewer are a loss.
- * @param accepted parts that were missing with somebody's consent: as much may go again
- * @param isTable a table that grows fast may be a log, which is cleaned up; pictures are kept
+ * Judges a number that is below the last usual one. Returns undefined if the fall is ordinary.
+ * @param accepted the acceptances of this name @param isTable a table that grows fast may be a log, which is cleaned up; pictures are kept
  */
-export function lowestUsual(
+export function judgeFall(
   { usual, missing }: Series,
-  now: string,
-  { accepted, isTable }: { readonly accepted: readonly number[]; readonly isTable: boolean },
-): number {
-  // What is missing is not back with a few more.
-  const back = Math.max(0, ...missing.map(({ number }) => number + 1));
-  const at = missing[0]?.at ?? now;
-  const [first, last] = [usual[0], usual.at(-1)] as [Night, Night];
-  const numbers = usual.map(({ number }) => number);
-  const drops = numbers.slice(1).map((number, index) => 1 - number / (numbers[index] || 1));
-  // What begins empty may only grow; what became empty may do so again.
-  const timesEmptied = drops.filter((drop) => drop === 1).length;
-  if (timesEmptied > 1 || numbers.filter((one) => one === 0).length * 3 >= numbers.length) return back;
-  const { number } = last;
-  // A tenth is too few.
-  if (numbers.length < KNOWN_AFTER)
-    return Math.max(back, Math.min(Math.floor(number / 10) + 1, number - FEW));
+  now: Night,
+  accepted: readonly Accepted[],
+  isTable: boolean,
+) {
+  const [first, last, fell] = [usual[0], usual.at(-1), missing[0] ?? now] as [Night, Night, Night];
+  const [had, left, numbers] = [last.number, now.number, usual.map(({ number }) => number)];
+  const isDecimated = left * 10 <= had;
+  const refills = hasRefilled(numbers, isDecimated ? 10 : 2);
+  // A loss that was accepted once does not make the next one usual.
+  const drops = stepsOf(numbers).map((step, index) =>
+    refills || !accepted.some(({ once, before }) => once && before === numbers[index])
+      ? -step / (numbers[index] || 1)
+      : 0,
+  );
   const lowest = Math.min(...numbers.filter((one) => one > 0));
   const ms = msBetween(first.at, last.at);
-  // Somebody will clean it up, and jobs that do so run when a month begins.
-  if (isTable && number > lowest * (1 + ms / DAY / 60))
-    return Math.max(back, at.slice(0, 7) === last.at.slice(0, 7) ? number * 0.1 : 0);
   // Somebody deletes a few test orders, or pictures; more in a week without a backup.
-  const nights = Math.min(5, Math.max(1, (msBetween(last.at, at) * (numbers.length - 1)) / ms));
-  const few = number - Math.max(number * 0.05, FEW) * nights;
-  const asBefore = Math.max(
-    number * (1 - 2 * Math.max(0, ...drops.filter((drop) => drop < 1))),
-    lowest * 0.5,
-  );
-  return Math.max(back, Math.min(few, asBefore, ...accepted.map((part) => number * (1 - 2 * part))));
+  const nights = Math.min(5, Math.max(1, (msBetween(last.at, fell.at) * drops.length) / (ms || 1)));
+  const few = had - Math.max(had * 0.05, FEW) * nights;
+  const asBefore = Math.max(had * (1 - 2 * Math.max(0, ...drops.filter((drop) => drop < 1))), lowest / 2);
+  const isAllowed = accepted.some((one) => allowsDouble(one, had, left));
+  const isUnusual = !isAllowed && left < Math.min(few, asBefore);
+  // What is missing is not back with a few more.
+  const isOpen = missing.some(({ number }) => left <= (isUnusual && !refills ? 2 * number : number));
+  const isHalved = ({ number }: Night): boolean => number * 2 < had && had - number > FEW;
+  const isMajor = !refills && !isAllowed && (isHalved(now) || (isOpen && isHalved(fell)));
+  const judged = (isRed: boolean, cause: string, isSuspect = false) =>
+    isRed || isMajor || isOpen || isSuspect ? { isRed, isMajor, cause } : undefined;
+
+  const zeros = numbers.filter((one) => one === 0).length;
+  if (drops.filter((drop) => drop === 1).length > 1 || zeros * 3 >= numbers.length)
+    return judged(false, BECAUSE.varies);
+  if (numbers.length < KNOWN_AFTER) return judged(isDecimated && had - left > FEW, BECAUSE.shortHistory);
+  if (!isTable || had <= lowest * (1 + ms / DAY / 60)) return judged(isUnusual, BECAUSE.varies);
+  // Clean-up jobs often run when a month begins. That lowers red to a doubt: only the history can make it green.
+  const isSameMonth = fell.at.slice(0, 7) === last.at.slice(0, 7);
+  return judged(isDecimated && isSameMonth, BECAUSE.growsFast, isUnusual && !refills);
+}
+
+/** Whether the number has fallen and risen again by this factor. A test row that came and went says nothing about a full table. */
+function hasRefilled(numbers: readonly number[], factor: number): boolean {
+  let peak = 0;
+  return numbers.some((low, index) => {
+    peak = Math.max(peak, low);
+    const isDeep = low * factor < peak && peak * 10 >= (numbers.at(-1) ?? 0);
+    return isDeep && numbers.slice(index).some((later) => later > low * factor);
+  });
 }
 
 /** Returns the change from each count to the next. */

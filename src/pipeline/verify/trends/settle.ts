@@ -1,31 +1,46 @@
-// Replaces a guess from earlier backups with what this run knows: that production itself has deleted something.
+// Weighs what is missing since earlier backups against what this run knows of production.
 import type { Change, Contents, Numbers } from '../../../model/contents.ts';
 import { isOfOneObject } from './change-finding.ts';
 import type { Compared } from './compared.ts';
 import { ALL, decreases, DUMP, total } from './count-files.ts';
 import { isPrivilege, type Production } from './production.ts';
-import { KNOWN_AFTER, stepsOf } from './series.ts';
 import { BECAUSE } from './wording/because.ts';
 
 /** @param changes as the comparison with earlier backups has found them */
 export function settleChanges(changes: readonly Change[], compared: Compared): Change[] {
-  const { production, before, deletions = [] } = compared;
+  const { production, isUpgrade, deletions = [] } = compared;
   return changes.map((change) => {
+    if (!change.isLoss) return change;
     const settled = change.kind === 'definitions' ? settleDefinition(change, compared) : undefined;
-    if (settled || !change.isLoss) return settled ?? change;
-    const { kind, name, since } = change;
-    const because =
-      (production && explainByProduction(change, production, compared)) ??
-      deletions.find((one) => one.kind === kind && one.name === name && one.since === since)?.because;
-    if (because === undefined) return change;
-    return hasVanished(change, before)
-      ? { ...change, because: BECAUSE.lostInProduction }
+    if (settled) return settled;
+    if (isUpgrade && change.kind === 'definitions' && change.isDoubt)
+      return { ...change, isLoss: false, because: BECAUSE.otherServer };
+    const because = production && explainByProduction(change, production, compared);
+    if (because === undefined)
+      return has(deletions, change) ? { ...change, isDoubt: true, because: BECAUSE.wentTogether } : change;
+    // It may be an accident, and the backups that still have the data will expire.
+    return change.isMajor && change.name !== DUMP && !turnsOver(change, compared)
+      ? { ...change, isDoubt: true, because: BECAUSE.lostInProduction }
       : { ...change, isLoss: false, because };
   });
 }
 
+type Named = Pick<Change, 'kind' | 'name'>;
+export const has = (those: readonly Named[], { kind, name }: Named): boolean =>
+  those.some((one) => one.kind === kind && one.name === name);
+
+/** Whether the server has counted twice the table's rows as deleted since the previous backup: it was filled again in between. */
+function turnsOver({ name, before: had, since }: Change, { production, before }: Compared): boolean {
+  const last = before.at(-1);
+  const [then, now] = [last?.deleted?.[name], production?.tables?.[name]?.deleted];
+  return last?.takenAt === since && then !== undefined && now !== undefined && now - then >= 2 * (had ?? 0);
+}
+
 /** Production's own definitions overrule the guess that a migration has dropped one. Returns undefined if they don't decide. */
-function settleDefinition(change: Change, { production, now }: Compared): Change | undefined {
+function settleDefinition(
+  { isDoubt: _, ...change }: Change,
+  { production, now }: Compared,
+): Change | undefined {
   if (!production?.definitions) return undefined;
   const hash = production.definitions[change.name] ?? production.otherDefinitions?.[change.name];
   if (change.now === null)
@@ -89,19 +104,4 @@ function explainByProduction(change: Change, production: Production, { now, befo
   if (kind === 'flaws' && isOfOneObject(name)) return undefined;
   if (production.amounts.bytes) return BECAUSE.sizesCompared;
   return kind === 'bytes' && (name === DUMP || name in deleted()) ? BECAUSE.countsCompared : undefined;
-}
-
-/** Whether two thirds are gone of a table or directory that normally grows. It may be an accident, and the older backups will expire. */
-function hasVanished({ kind, name, before: had, now, since }: Change, before: readonly Contents[]): boolean {
-  if ((kind !== 'tables' && kind !== 'folders' && kind !== 'objects') || (now ?? 0) * 3 >= (had ?? 0))
-    return false;
-  const counts = before
-    .filter(({ takenAt, belowProduction }) => takenAt <= since && !belowProduction?.includes(name))
-    .flatMap(({ amounts }) => amounts[kind]?.[name] ?? []);
-  const steps = stepsOf(counts);
-  return (
-    counts.length >= KNOWN_AFTER &&
-    steps.filter((step) => step > 0).length * 3 >= steps.length &&
-    steps.every((step, index) => -step <= (counts[index] ?? 0) / 5)
-  );
 }

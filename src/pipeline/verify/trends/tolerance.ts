@@ -1,5 +1,5 @@
 // Decides whether production's own writes, between its count and the backup, explain why the backup has fewer rows or files.
-import type { AmountKind, Contents } from '../../../model/contents.ts';
+import type { AmountKind, Change, Contents } from '../../../model/contents.ts';
 import { KNOWN_AFTER, stepsOf } from './series.ts';
 import { BECAUSE } from './wording/because.ts';
 
@@ -38,26 +38,33 @@ const BATCH = 1000;
 const DAY = 86_400;
 /** A table gets no tolerance if one of its deletions is expected in the gap less often than in one backup of so many: twenty years of nights. */
 const RARE = 20 * 365;
-/** Not every database counts deletions. Without a history, the name is then all that tells a drained queue from an excluded table. */
+/** Not every database counts deletions. A name like these is then the only hint of a drained queue, and lowers red to a doubt. */
 const TRANSIENT = /cache|queue|(?:^|[._])(?:job|session|lock)s?$/i;
 
-/** Returns undefined if the shortfall is a loss. @param before earlier backups, oldest first */
-export function explainShortfall(
+/** @param before earlier backups, oldest first */
+export function judgeShortfall(
   shortfall: Shortfall,
   { gap, isExact }: Timing,
   before: readonly Contents[],
-): string | undefined {
-  const { kind, name, had, has, isEstimate } = shortfall;
-  if (isEstimate && has * 2 >= had) return BECAUSE.estimated;
-  if (isExact || (has === 0 && isAlwaysMissing(shortfall, before))) return undefined;
+): Pick<Change, 'isLoss' | 'isDoubt' | 'because'> {
+  const { kind, name, had, has, isEstimate, deleted } = shortfall;
   const history = before
     .filter(({ losses }) => !losses?.some((loss) => loss.kind === kind && loss.name === name))
     .filter(({ belowProduction }) => !belowProduction?.includes(name));
   const counts = history.flatMap(({ amounts }) => countIn(amounts, shortfall) ?? []);
+  // Statistics lag behind by about a tenth, which is when autovacuum and InnoDB renew them. They can also be far off.
+  if (isEstimate)
+    return has >= 0.9 * Math.min(had, counts.at(-1) || had)
+      ? { isLoss: false, because: BECAUSE.estimated }
+      : { isLoss: true, isDoubt: true, because: BECAUSE.unconfirmedEstimate };
+  if (isExact || (has === 0 && isAlwaysMissing(shortfall, before))) return { isLoss: true };
   const past = { counts, deletions: deletionsOf(shortfall, before) };
-  if (had - has <= drainable(shortfall, past, history)) return BECAUSE.drains;
+  if (had - has <= drainable(shortfall, past, history)) return { isLoss: false, because: BECAUSE.drains };
   // An excluded table is empty, and a fresh installation has a row or two: however small the table is, ordinary writes leave half of it.
-  return has * 2 >= had && had - has <= writable(shortfall, past, gap) ? BECAUSE.writtenBetween : undefined;
+  if (has * 2 >= had && had - has <= writable(shortfall, past, gap))
+    return { isLoss: false, because: BECAUSE.writtenBetween };
+  const mayBeQueue = TRANSIENT.test(name) && had - has <= BATCH && (has > 0 || deleted !== 0);
+  return { isLoss: true, ...(mayBeQueue && { isDoubt: true, because: BECAUSE.namedLikeQueue }) };
 }
 
 /** A queue does not drain just before every backup of a week: such a table is excluded. */
@@ -82,7 +89,7 @@ const median = (numbers: readonly number[]): number =>
 
 /** Returns how much may go at once, even if nothing is left. */
 function drainable(shortfall: Shortfall, { counts, deletions }: Past, history: readonly Contents[]): number {
-  const { name, had, deleted = 0 } = shortfall;
+  const { had, deleted = 0 } = shortfall;
   const steps = stepsOf(counts);
   const isOftenEmpty = counts.filter((count) => count === 0).length * 3 > counts.length;
   const emptiedAt = steps.findIndex((step, index) => step < 0 && counts[index + 1] === 0);
@@ -90,11 +97,10 @@ function drainable(shortfall: Shortfall, { counts, deletions }: Past, history: r
   // An excluded table is empty in every backup too, so production must have confirmed it.
   const isIdle = history.some((one) => one.belowProduction && countIn(one.amounts, shortfall) === 0);
   if (isOftenEmpty && isIdle && counts.slice(-3).includes(0) && shortfall.deleted !== 0) return BATCH;
-  const isNamedSo = TRANSIENT.test(name) && (shortfall.has > 0 || shortfall.deleted !== 0);
   const turnsOver = deletions
     ? median(deletions) >= Math.max(1, Math.min(had, median(counts)))
     : deleted >= had;
-  if (!turnsOver && !isNamedSo) return 0;
+  if (!turnsOver) return 0;
   if (counts.length < KNOWN_AFTER || isOftenEmpty) return BATCH;
   // A backlog above the usual level may go, and a small table may go entirely.
   return Math.min(BATCH, Math.max(20, had - Math.min(...counts) / 2));

@@ -1,23 +1,25 @@
-// What stands in brackets after a change: its ordinary reason, or more detail about a loss.
+// What stands in brackets after a change: its reason, its likely cause, or more detail about a loss.
 
 export const BECAUSE = {
   accepted: (reason: string): string => `accepted: ${reason}`,
   reported: 'see the comparison with production',
+  otherServer: 'the drill rehearses new images',
   backupsDisappeared: (gone: number, oldestAt: string): string =>
     `${gone} disappeared; the oldest backup is now from ${oldestAt.slice(0, 10)}`,
 
-  // Earlier backups suggest these.
-  migrated: (table: string): string => `${table} has grown`,
-  newDefinitions: 'there are new definitions',
-  newRelease: 'there is a new release',
-  archived: 'older folders went the same way',
-  filesWentWithRows: (tables: readonly string[]): string =>
-    `the files went with their rows in ${tables.join(', ')}`,
-  rowsWentWithFiles: (volume: string): string => `the rows went with their files in ${volume}`,
+  // These are likely causes of a loss. They make it a doubt.
+  mayBeMigration: 'perhaps a migration: it went with a new image or new definitions',
+  varies: 'its number varies, but it has not been refilled after such a fall',
+  shortHistory: 'too few earlier backups show whether that is usual',
+  growsFast: 'perhaps a clean-up job: it grows like a log',
+  wentTogether: 'perhaps a deletion: about as many rows went as files',
+  stillOpen: 'an earlier drill could not decide this either',
+  lostInProduction: 'production has lost it too',
+  unconfirmedEstimate: "production's number is an estimate, and no earlier backup confirms the lower count",
+  namedLikeQueue: 'its name suggests a queue or a cache',
 
   // Production's numbers show these.
   asMany: 'production has as many',
-  lostInProduction: 'production has lost them too, although their number normally grows',
   dropped: 'production has dropped it',
   droppedTable: (table: string): string => `production has dropped ${table}`,
   stillInProduction: 'production still has it',

@@ -35,6 +35,16 @@ function lossesOf(backups: readonly Contents[], accepted: readonly Accepted[] = 
     .filter(({ isLoss }) => isLoss)
     .map(({ name }) => name);
 }
+/** Drills one backup after the other. Returns the verdict of the last. */
+function verdictOf(backups: readonly Contents[], accepted: readonly Accepted[] = []): string {
+  const drilled: Contents[] = [];
+  for (const one of backups)
+    drilled.push({ ...one, losses: compareContents(drilled, one, accepted).filter(({ isLoss }) => isLoss) });
+  const losses = drilled.at(-1)?.losses ?? [];
+  return losses.length === 0 ? 'green' : losses.every(({ isDoubt }) => isDoubt) ? 'inconclusive' : 'red';
+}
+
+/** As 0.4.0 stored it. */
 const accept = (change: Pick<Change, 'kind' | 'name' | 'before' | 'now'>, night: number): Accepted => ({
   ...change,
   of: 'db',
@@ -51,9 +61,73 @@ test('what only ever grew may not shrink, except for a few rows', () => {
   expect(lossesOf([...growing, tables(11, { orders: 1085 })])).toEqual([]);
 });
 
-test('before the eighth night, only a loss of nine tenths is one', () => {
-  expect(lossesOf(orders(1000, 1010, 300))).toEqual([]);
-  expect(lossesOf(orders(1000, 1010, 90))).toEqual(['orders']);
+test.for([
+  ['inconclusive', [60_000, 7000]],
+  ['red', [1000, 1010, 90]],
+  ['green', [1000, 1010, 600]],
+  ['green', [5, 2]],
+  ['green', [5, 0]],
+  ['inconclusive', [9, 3]],
+] as const)('a short history excuses no loss of over half above the floor: %s for %j', ([verdict, rows]) => {
+  expect(verdictOf(orders(...rows))).toBe(verdict);
+});
+
+test.for([
+  ['the same count', [60_000, 7000, 7000]],
+  ['new rows', [60_000, 7000, 7100, 7200, 7300, 7400, 7500, 7600, 7700]],
+  ['just over half', [60_000, 29_000, 30_100]],
+] as const)('an open doubt does not become normal with %s', ([, rows]) => {
+  expect(verdictOf(orders(...rows))).toBe('inconclusive');
+  expect(verdictOf(orders(...rows, 60_100))).toBe('green');
+});
+
+test('a table that was empty for long may not lose what it has got since', () => {
+  expect(verdictOf(orders(0, 0, 0, 0, 0, 0, 60_000, 0))).toBe('inconclusive');
+  expect(verdictOf(orders(0, 1, 0, 0, 0, 0, 60_000, 0))).toBe('inconclusive');
+});
+
+test('the first of a month excuses nothing, unless the table was emptied and filled before', () => {
+  const log = Array.from({ length: 31 }, (_, day) => 1000 * (day + 1));
+  expect(verdictOf(orders(...log, 0))).toBe('inconclusive');
+  expect(verdictOf(orders(...log.slice(0, 20), 0))).toBe('red');
+  expect(verdictOf(orders(...log.slice(0, 20), 14_000))).toBe('inconclusive');
+  const purge = {
+    ...accept({ kind: 'tables', name: 'orders', before: 31_000, now: 1000 }, 32),
+    once: true,
+  } as const;
+  expect(verdictOf(orders(...log, ...log.slice(0, 30), 500), [purge])).toBe('green');
+});
+
+test('a backup job that loses a table on some nights is red on each of them', () => {
+  expect(verdictOf(orders(9000, 0, 9010, 0, 9020, 0))).toBe('red');
+});
+
+test('an acceptance covers one loss; one of 0.4.0 still covers twice as much', () => {
+  const released = accept({ kind: 'tables', name: 'orders', before: 1090, now: 763 }, 11);
+  const nights = (left: number) => [...growing, tables(11, { orders: 763 }), tables(12, { orders: left })];
+  expect(verdictOf(nights(763), [{ ...released, once: true }])).toBe('green');
+  expect(verdictOf(nights(600), [{ ...released, once: true }])).toBe('red');
+  expect(verdictOf(nights(330), [released])).toBe('green');
+  expect(verdictOf(nights(250), [released])).toBe('red');
+});
+
+test('a recurring acceptance covers partitions that are dropped later, and nothing else', () => {
+  const first = accept({ kind: 'tables', name: 'events_01', before: 900, now: null }, 2);
+  const kept = { orders: 900, events_03: 900, events_04: 900 };
+  const after = (left: Numbers, consent: Accepted = { ...first, recurring: 'events_*' }): string =>
+    verdictOf(
+      [
+        tables(1, { ...kept, events_01: 900, events_02: 900 }),
+        tables(2, { ...kept, events_02: 900 }),
+        tables(3, left),
+      ],
+      [consent],
+    );
+  expect(after(kept)).toBe('green');
+  expect(after(kept, { ...first, once: true })).toBe('red');
+  expect(after({ ...kept, events_04: 0 })).toBe('red');
+  expect(after({ events_03: 900, events_04: 900 })).toBe('red');
+  expect(after({ orders: 900 })).toBe('red');
 });
 
 test('a loss is found again each night, until it comes back', () => {
@@ -129,20 +203,18 @@ test('a table that is gone is a loss, and what belongs to it is not listed', () 
   ]);
 });
 
-test('after a migration, it is listed with the reason, once', () => {
-  const migrated = (night: number): Contents =>
-    tables(night, { orders: 900, schema_migrations: 8 }, { definitions: { 'role app': 'c' } });
+test.for([
+  ['new definitions', { definitions: { 'role app': 'c', 'column id of banners': 'd' } }],
+  ['a new image', { definitions: { 'role app': 'c' }, release: 'second' }],
+] as const)('with %s, it is a doubt each night until somebody accepts it', ([, more]) => {
+  const migrated = (night: number): Contents => tables(night, { orders: 900, schema_migrations: 8 }, more);
   expect(compareContents(shop, migrated(11))).toMatchObject([
-    { name: 'carts', isLoss: false, because: BECAUSE.migrated('schema_migrations') },
+    { name: 'carts', isLoss: true, isDoubt: true, because: BECAUSE.mayBeMigration },
   ]);
-  expect(compareContents([...shop, migrated(11)], migrated(12))).toEqual([]);
-});
-
-test('a new release is a reason only where no table lists migrations', () => {
-  const released = { release: 'second' };
-  const two = ten((index) => tables(index + 1, { carts: 50, orders: 900 }));
-  expect(lossesOf([...two, tables(11, { orders: 900 }, released)])).toEqual([]);
-  expect(lossesOf([...shop, tables(11, { orders: 900, schema_migrations: 7 }, released)])).toEqual(['carts']);
+  const nights = [...shop, migrated(11), migrated(12)];
+  expect(verdictOf(nights)).toBe('inconclusive');
+  const consent = accept({ kind: 'tables', name: 'carts', before: 50, now: null }, 12);
+  expect(verdictOf([...nights, migrated(13)], [{ ...consent, once: true }])).toBe('green');
 });
 
 test('definitions stay exactly as they are', () => {
@@ -173,7 +245,7 @@ test('pictures that moved one directory level are missing from their folders', (
   expect(lossesOf([...before, folders(11, { _data: 709 })])).toEqual(['2026-01', '2026-02']);
 });
 
-test('the oldest folder may go to the archive if somebody accepted that before', () => {
+test('the oldest folder may go to the archive if somebody accepted that with 0.4.0', () => {
   const months = { '2025-12': 90, '2026-01': 400, '2026-02': 300 };
   const before = ten((index) => folders(index + 1, months));
   const accepted = [accept({ kind: 'folders', name: '2025-11', before: 80, now: null }, -20)];
@@ -181,6 +253,8 @@ test('the oldest folder may go to the archive if somebody accepted that before',
     folders(11, Object.fromEntries(Object.entries(months).filter(([name]) => name !== month)));
   expect(lossesOf([...before, without('2025-12')])).toEqual(['2025-12']);
   expect(lossesOf([...before, without('2025-12')], accepted)).toEqual([]);
+  const once = accepted.map((one) => ({ ...one, once: true as const }));
+  expect(lossesOf([...before, without('2025-12')], once)).toEqual(['2025-12']);
   expect(lossesOf([...before, without('2026-02')], accepted)).toEqual(['2026-02']);
 });
 

@@ -120,13 +120,20 @@ describe('with the counts of production', () => {
     expect(compare('30020 orders\n59850 items\n9000 sessions\n')).toMatchObject([{ name: 'orders' }]);
   });
 
-  test('a row that is missing there, too, is no loss', () => {
+  test('rows that are missing there, too, are no loss, unless they are over half', () => {
     const now = night(11, { orders: 20_010, items: 100 });
     expect(reasonsOf(judge(now)).filter(({ is }) => is === 'fault')).toMatchObject([
       { code: 'table-lost-rows', params: { table: 'items' } },
     ]);
-    const production = counts('20010 public.orders\n100 public.items\n')['db'];
-    expect(judge(now, { production })).toMatchObject({ differences: [], comparison: { production: true } });
+    const withLeft = (items: number) =>
+      judge(night(11, { orders: 20_010, items }), {
+        production: counts(`20010 orders\n${items} items\n`)['db'],
+      });
+    expect(withLeft(40_000)).toMatchObject({ differences: [], comparison: { production: true } });
+    expect(findingOf(withLeft(100), 'table-lost-rows')).toMatchObject({
+      is: 'doubt',
+      params: { because: BECAUSE.lostInProduction },
+    });
   });
 
   test('a table that production had and the backup lacks is one, on the first night', () => {
@@ -189,14 +196,12 @@ test('an accepted change says why it was accepted', () => {
   expect('comparison' in observed && observed.comparison?.changes[0]?.text).toBe(change.text);
 });
 
-test.for([
-  [62, 9, true],
-  [62, 31, undefined],
-  [6, 1, undefined],
-] as const)('from %i rows to %i in the second night is no loss, and halved: %s', ([had, has, isHalved]) => {
-  const observed = judge(night(2, { orders: has }), { before: [night(1, { orders: had })] });
-  const [change] = ('comparison' in observed && observed.comparison?.changes) || [];
-  expect([change?.isLoss, change?.isHalved]).toEqual([false, isHalved]);
+test('a doubt leaves the check unproven, and has the command that accepts it', () => {
+  expect(judge(night(2, { orders: 9 }), { before: [night(1, { orders: 62 })] })).toMatchObject({
+    unproven: expect.stringContaining('orders') as string,
+    reasons: [{ code: 'table-lost-rows', is: 'doubt', params: { before: 62, now: 9 } }],
+    findings: [{ is: 'doubt', accept: expect.stringContaining(' accept shop db/orders ') as string }],
+  });
 });
 
 test('counts only what could have been lost', () => {

@@ -96,7 +96,6 @@ test('a small queue may drain on the first night, unless production wrote nothin
   expect(isLost(['outbox', 40, 0], { tables })).toBe(false);
   expect(isLost(['outbox', 40_000, 0], { tables })).toBe(true);
   expect(isLost(['outbox', 40, 39], { tables, isExact: true })).toBe(true);
-  expect(isLost(['objectcache', 40, 0])).toBe(false);
   expect(isLost(['filecache', 900, 0], { tables: { filecache: { deleted: 0 } } })).toBe(true);
 });
 
@@ -114,11 +113,31 @@ test('an older dump may lack the rows of some hours, but not those of weeks', ()
   expect(isLost(['orders', 1030, 1009], { gap: -21 * 86_400 }, before)).toBe(true);
 });
 
-test('an estimate shows only large losses, and an unknown count none', () => {
-  const tables = { orders: { isEstimate: true }, items: { isUnknown: true } };
-  expect(isLost(['orders', 1000, 700], { tables })).toBe(false);
-  expect(isLost(['orders', 1000, 100], { tables })).toBe(true);
-  expect(isLost(['items', 1000, 0], { tables })).toBe(false);
+/** Returns how a table with fewer rows than in the manifest is judged. */
+function judged(name: string, had: number, has: number, facts = {}, history: readonly Contents[] = []) {
+  const production = { ...counted({ [name]: had }), gap: 60, tables: { [name]: facts } };
+  const [change] = compareWithProduction(production, backup({ [name]: has }), history);
+  return change?.isLoss ? (change.isDoubt ? 'inconclusive' : 'red') : 'green';
+}
+
+test('a name excuses no missing rows', () => {
+  expect(judged('print_jobs', 900, 0)).toBe('inconclusive');
+  expect(judged('print_jobs', 900, 0, { deleted: 0 })).toBe('red');
+  expect(judged('print_jobs', 900, 0, { deleted: 90_000 })).toBe('green');
+});
+
+test('more than a tenth below an estimate, earlier restored counts decide, and never for red', () => {
+  const against = (has: number, ...history: Contents[]) =>
+    judged('orders', 40e6, has, { isEstimate: true }, history);
+  expect(against(37e6)).toBe('green');
+  expect(against(20e6)).toBe('inconclusive');
+  expect(against(0)).toBe('inconclusive');
+  expect(against(20e6, backup({ orders: 19.9e6 }, 19))).toBe('green');
+  expect(against(20e6, backup({ orders: 39e6 }, 19))).toBe('inconclusive');
+  expect(against(20e6, { ...backup({ orders: 20e6 }, 19), belowProduction: ['orders'] })).toBe(
+    'inconclusive',
+  );
+  expect(judged('orders', 1000, 0, { isUnknown: true })).toBe('green');
 });
 
 test('the keys of a data store have the tolerance of rows', () => {

@@ -33,15 +33,32 @@ describe('a table that production has purged', () => {
   const left = (orders: number, before = growing, day = 11) =>
     comparing(before, night(day, { tables: { orders } }), { tables: { orders } });
 
-  test('is red only if it normally grows and most of it has vanished', () => {
+  test('is a doubt if over half has vanished, however short the history', () => {
     expect(lossesOf(left(600))).toEqual([]);
-    expect(lossesOf(left(10))).toEqual(['orders']);
-    expect(lossesOf(left(10, growing.slice(-4)))).toEqual([]);
+    for (const before of [growing, growing.slice(-1)])
+      expect(listChanges(left(400, before))).toMatchObject([{ name: 'orders', isLoss: true, isDoubt: true }]);
   });
 
-  test('stays red the next night', () => {
-    const red = withFindings(left(10), listChanges(left(10)));
-    expect(lossesOf(left(11, [...growing, red], 12))).toEqual(['orders']);
+  test('stays a doubt the next night', () => {
+    const open = withFindings(left(490), listChanges(left(490)));
+    expect(lossesOf(left(520, [...growing, open], 12))).toEqual(['orders']);
+  });
+
+  test('is no loss if the server has seen it emptied and filled since the previous backup', () => {
+    const before = [night(10, { tables: { orders: 1000 } }, { deleted: { orders: 500 } })];
+    const deleting = (deleted: number): Compared => ({
+      ...left(10, before),
+      production: { amounts: { tables: { orders: 10 } }, flaws: {}, tables: { orders: { deleted } } },
+    });
+    expect(lossesOf(deleting(5500))).toEqual([]);
+    expect(lossesOf(deleting(1490))).toEqual(['orders']);
+  });
+
+  test('is not made usual by a backup that lacked its rows', () => {
+    const faulty = comparing(growing, night(11, { tables: { orders: 0 } }), { tables: { orders: 1011 } });
+    const before = [...growing, withFindings(faulty, listChanges(faulty))];
+    expect(lossesOf(left(0, before, 12))).toEqual(['orders']);
+    expect(lossesOf(left(0, [...before, night(12, { tables: { orders: 1012 } })], 13))).toEqual(['orders']);
   });
 
   test('is not settled by an estimate', () => {
@@ -65,7 +82,7 @@ test('a shortfall against the manifest is remembered, but not reported twice', (
   expect(withFindings(compared, []).belowProduction).toEqual(['orders']);
 });
 
-test('a dropped table takes its definitions along; triggers, roles and uncounted databases still count', () => {
+test('a dropped table counts, but not its definitions; triggers, roles and uncounted databases do', () => {
   const definitions = {
     'sequence carts_id_seq': 'a',
     'trigger audit of orders': 'a',
@@ -76,6 +93,7 @@ test('a dropped table takes its definitions along; triggers, roles and uncounted
   const now = night(11, { tables: { orders: 90 } }, { definitions: { 'role app': 'b', 'view sales': 'b' } });
   expect(lossesOf(comparing(before, now, now.amounts))).toEqual([
     'wiki.pages',
+    'carts',
     'trigger audit of orders',
     'role app',
   ]);
@@ -103,9 +121,9 @@ describe('a volume', () => {
     expect(lossesOf(comparing(before, now, { folders, bytes: usual.bytes }))).toEqual(['33:33']);
   });
 
-  test('may replace directories with generated names, which take one line', () => {
+  test('may replace small directories with generated names, which take one line', () => {
     const blocks = (...ids: string[]) => ({
-      folders: Object.fromEntries(ids.map((id) => [id.repeat(13), 9])),
+      folders: Object.fromEntries(ids.map((id) => [id.repeat(13), 4])),
       bytes: {},
     });
     const compared = comparing(
@@ -131,23 +149,28 @@ test.for([
   ['only the files are gone', { remote: 60, users: 150 }, 165, ['store']],
   ['more files are gone than rows', { remote: 15, users: 150 }, 100, ['remote', 'store']],
   ['the rows name no files', { remote: 60, users: 105 }, 165, ['users', 'store']],
-  ['it is another installation', { remote: 15, users: 1 }, 165, ['users', 'remote', 'store']],
-] as const)('without production: %s', ([, tables, store, expected]) => {
-  const both = [
-    comparing(
-      history(() => ({ tables: { remote: 60, users: 150 } })),
-      night(11, { tables }),
-    ),
-    comparing(
-      history(() => ({ folders: { store: 210 } })),
-      night(11, { folders: { store } }),
-    ),
-  ];
-  const deletions = findDeletedTogether(both, (table) => table === 'remote');
-  expect(both.flatMap((one) => lossesOf({ ...one, deletions }))).toEqual(expected);
-});
+  ['it is another installation', { remote: 15, users: 1 }, 165, ['users']],
+] as const)(
+  'without production, a doubt takes the place of red where rows went with files: %s',
+  ([, tables, store, expected]) => {
+    const both = [
+      comparing(
+        history(() => ({ tables: { remote: 60, users: 150 } })),
+        night(11, { tables }),
+      ),
+      comparing(
+        history(() => ({ folders: { store: 210 } })),
+        night(11, { folders: { store } }),
+      ),
+    ];
+    const deletions = findDeletedTogether(both, (table) => table === 'remote');
+    const losses = both.flatMap((one) => listChanges({ ...one, deletions })).filter(({ isLoss }) => isLoss);
+    expect(losses).not.toEqual([]);
+    expect(losses.flatMap(({ name, isDoubt }) => (isDoubt ? [] : name))).toEqual(expected);
+  },
+);
 
-test('an excluded table that looks like a queue is red after a week', () => {
+test('an excluded table that looks like a queue is a doubt, and red after a week', () => {
   const before: Contents[] = [];
   for (let day = 1; day <= 9; day++) {
     const compared = {
@@ -156,7 +179,11 @@ test('an excluded table that looks like a queue is red after a week', () => {
     };
     before.push(withFindings(compared, listChanges(compared)));
   }
-  expect(before.map(({ losses }) => losses?.length)).toEqual([0, 0, 0, 0, 0, 0, 0, 1, 1]);
+  expect(before.map(({ losses }) => losses?.map(({ isDoubt }) => isDoubt ?? 'red'))).toEqual([
+    ...Array(7).fill([true]),
+    ['red'],
+    ['red'],
+  ]);
 });
 
 describe("with production's definitions", () => {
