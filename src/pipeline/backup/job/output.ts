@@ -12,11 +12,32 @@ const KEPT = 64_000;
 const SHOWN = 16_000;
 const LONGEST_REASON = 300;
 const MOST_ERRORS = 5;
+/** Such a word in the name of a file, as in `pages/error.html`, is no complaint. */
 const COMPLAINT =
-  /\b(?:error|fatal|failed|denied|refused|cannot|could not|unable to|not found|no such|not a TTY)\b/i;
+  /(?<![\w/.-])(?:error|fatal|failed|denied|refused|cannot|could not|unable to|not found|no such|not a TTY)(?![\w/-]|\.\w)/i;
+const LEVEL = /\b(?:(?<warning>warn|warning)|error|fatal)\b/i;
+/** What `set -x` prints. */
+const TRACE = /^\++ /;
 const INITIALISED = /already (?:exists|initialized)|encryption mode .*differs/i;
 
 const shorten = (line: string): string => line.trim().slice(0, LONGEST_REASON);
+
+/** Returns the lines that read like errors, each once and in their order. Warnings count only if there are no others. */
+function findErrors(output: string): string[] {
+  const lines = output.split(/[\r\n]+/).filter((line) => COMPLAINT.test(line) && !TRACE.test(line));
+  const errors = lines.filter((line) => !LEVEL.exec(line)?.groups?.['warning']);
+  return [...new Set((errors.length > 0 ? errors : lines).map(shorten))];
+}
+
+/**
+ * One line is not enough. The last error may be a consequence of the first, and the first may be one that the job expects, as in
+ * `restic cat config || restic init`.
+ */
+function quoteCause(output: string): string {
+  const errors = findErrors(output);
+  if (errors.length === 0) return shorten(output.split(/[\r\n]+/).at(-1) ?? '');
+  return errors.filter((_, index) => index < 2 || index === errors.length - 1).join('; then: ');
+}
 
 /** Keeps the end of what the current process of a step has printed, also for a timeout. */
 export class JobOutput {
@@ -49,15 +70,11 @@ export class JobOutput {
     if (exitCode !== 0) throw this.failure(`exited with code ${exitCode}`);
     // `pg_dump | gzip` exits with code 0 if only pg_dump fails.
     const output = this.#redacted();
-    const errors = output
-      .split(/[\r\n]+/)
-      .filter((line) => COMPLAINT.test(line))
-      .map(shorten);
     const fact: JobOutputFact = {
       of: this.#title,
       ...(this.#node !== undefined && { node: this.#node }),
       output: output.length > SHOWN ? `…${output.slice(-SHOWN)}` : output,
-      errors: [...new Set(errors)].slice(0, MOST_ERRORS),
+      errors: findErrors(output).slice(0, MOST_ERRORS),
     };
     reportFact({ event: 'job-output', ...fact });
   }
@@ -73,7 +90,7 @@ export class JobOutput {
   failure(what: string, hint?: string): DrillError {
     const output = this.#redacted();
     const lines = output.split(/[\r\n]+/);
-    const reason = shorten(lines.findLast((line) => COMPLAINT.test(line)) ?? lines.at(-1) ?? '');
+    const reason = quoteCause(output);
     const isInit = lines.some((line) => INITIALISED.test(line) && /repository/i.test(line));
     return finding(`${this.#title} ${what}${reason && `; it printed: ${reason}`}`, {
       code: 'backup-job-failed',
