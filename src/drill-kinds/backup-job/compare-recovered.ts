@@ -6,8 +6,13 @@ import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import { baselineChecks, survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
 import { selectData } from '../../pipeline/verify/baseline/job/data-set.ts';
 import { savesInTime } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
-import { servicesKeepData } from '../../pipeline/verify/baseline/job/placement.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import {
+  type AnonymousData,
+  anonymousDataSurvives,
+  noVolumeIsAboveData,
+} from '../../pipeline/verify/baseline/job/placement/anonymous-volumes.ts';
+import { placementChecks } from '../../pipeline/verify/baseline/job/placement/stay-with-data.ts';
 import { managersReachable } from '../../pipeline/verify/baseline/swarm/managers.ts';
 import { step } from '../../support/trace.ts';
 import { joinGroups, type TargetGroup } from './layout.ts';
@@ -46,7 +51,12 @@ export async function compareRecovered(
     ? baselineChecks({ ...baseline, restored: await read('was restored', data), hasStarted: true })
     : [];
   const restored = asArrived.map((check, index) => andThen(check, asNow[index]));
-  if (!rest) return { checks: restored, snapshot: arrived };
+  if (!rest) {
+    // The lab has kept each service with its data, so placement is not the cause of any difference.
+    const placement = placementChecks(session, recovery.drill.placement);
+    const checks = [...noVolumeIsAboveData(session, struck.anonymous), ...restored, ...placement];
+    return { checks, snapshot: arrived };
+  }
 
   const now = await read('has survived', rest);
   const survivors = { lastMarker, isDamaged: (subject: string): boolean => damaged.includes(subject) };
@@ -57,17 +67,25 @@ export async function compareRecovered(
   };
 }
 
-function checkSurvival({ recovery, failure, movable, saving }: Struck, restored: TargetGroup): Check[] {
+function checkSurvival({ recovery, failure, anonymous, saving }: Struck, restored: TargetGroup): Check[] {
   const { session, drill, containers: before, beforeRestore } = recovery;
   const run = currentRun();
   const rpo = run?.options.objectives.rpo ?? run?.drill.plan.objectives.rpo;
   const ofServers = saving
     .filter(({ service }) => failure.isCrash && !restored.servers.includes(service.fullName))
     .map((server) => savesInTime(server, rpo));
-  if (!orchestratorOf(session).hasNodes) return ofServers;
-  const survivors = drill.layout.mounts.filter((mount) => !restored.mounts.includes(mount));
+  const isRestored = ({ mount, container }: AnonymousData): boolean =>
+    restored.servers.includes(container.service.fullName) ||
+    restored.mounts.some(({ source }) => source === mount?.source) ||
+    (mount?.targets ?? []).some(({ name }) => restored.targets.includes(name));
+  const ofAnonymous = anonymousDataSurvives(
+    session,
+    anonymous.filter((one) => !isRestored(one)),
+  );
+  if (!orchestratorOf(session).hasNodes) return [...ofAnonymous, ...ofServers];
   return [
-    servicesKeepData(session, { movable, survivors, before, beforeRestore }),
+    ...ofAnonymous,
+    ...placementChecks(session, drill.placement, { before, beforeRestore }),
     managersReachable(session.swarm, session.nodes.topology.managers),
     ...ofServers,
   ];

@@ -4,7 +4,8 @@ import { usage } from '../../support/errors.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { isInParts, type Target } from '../../project/drill-file/targets.ts';
-import { usersOf } from '../../project/mounts/lookup.ts';
+import { jobServicesOf } from '../../project/drill-file/job-fields.ts';
+import { findService, usersOf } from '../../project/mounts/lookup.ts';
 import { isWithin, type ProjectPath } from '../../project/mounts/project.ts';
 import { readDrill, type ReadDrill } from '../stored-backup/read-drill.ts';
 import { findMounted } from '../../pipeline/deploy/mounted.ts';
@@ -12,6 +13,7 @@ import { planJob, type PlannedJob } from '../../pipeline/backup/job/run-job.ts';
 import { planSeed, type Seed } from '../../pipeline/seed/seed.ts';
 import { planStorage, type StoragePlan } from '../../pipeline/backup/storage/plan-storage.ts';
 import { type Declarations, listDataMounts } from '../../pipeline/verify/baseline/stack/data-mounts.ts';
+import { findPlacement, type Placement } from '../../pipeline/verify/baseline/job/placement/movable.ts';
 import { findLayout, type Layout } from './layout.ts';
 
 export interface JobDrill {
@@ -25,6 +27,7 @@ export interface JobDrill {
   /** What `listDataMounts` needs to know of the drill. */
   readonly declarations: Declarations;
   readonly layout: Layout;
+  readonly placement: Placement;
 }
 
 /** No file can exist below it. */
@@ -46,14 +49,20 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
   const ofProject = await findProjectFiles(read, storage);
   const declarations = { targets: dataTargets(read), storagePaths: storagePathsOf(storage) };
   const mounts = listDataMounts({ ...read, ofProject }, declarations);
+  const job = await planJob(written, stacks, base);
+  const layout = findLayout(read, Object.keys(written.restore), mounts);
+  const jobServices = jobServicesOf(written.backup).map(
+    (name) => findService(name, stacks, 'backup.in').fullName,
+  );
   return {
     read,
     storage,
-    job: await planJob(written, stacks, base),
+    job,
     seed: planSeed(written.seed ?? [], read, base),
     ofProject,
     declarations,
-    layout: findLayout(read, Object.keys(written.restore), mounts),
+    layout,
+    placement: findPlacement(read, layout.mounts, jobServices),
   };
 }
 

@@ -4,12 +4,14 @@ import { runCheck } from '../../drill/run-check.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Aftermath, ProofRow } from '../../model/disaster.ts';
 import { releaseOn } from '../../pipeline/deploy/deploy.ts';
-import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import { listNames, type Names } from '../../pipeline/verify/baseline/compare/wording.ts';
 import { survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
 import { saveServers, type SavingServer } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
-import { findMovable, type Movable } from '../../pipeline/verify/baseline/job/placement.ts';
 import { readSnapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import {
+  type AnonymousData,
+  findAnonymousData,
+} from '../../pipeline/verify/baseline/job/placement/anonymous-volumes.ts';
 import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
 import { step, withoutFacts } from '../../support/trace.ts';
 import type { Seeded } from './deploy-seeded.ts';
@@ -21,7 +23,7 @@ import type { PlannedFailure } from './select-failures.ts';
 import type { TakenBackup } from './take-backup.ts';
 
 /** The application after the disaster. */
-export interface Struck extends OnSwarm, Prepared {
+export interface Struck extends OnSwarm {
   readonly failure: PlannedFailure;
   readonly app: DrilledApp;
   readonly recovery: Recovery;
@@ -30,11 +32,8 @@ export interface Struck extends OnSwarm, Prepared {
   readonly lastMarker: string;
   /** The subjects of the checks that failed right after a disaster without a proof of its own. */
   readonly damaged: readonly string[];
-}
-
-interface Prepared {
-  readonly movable: readonly Movable[];
   readonly saving: readonly SavingServer[];
+  readonly anonymous: readonly AnonymousData[];
 }
 
 interface Context {
@@ -48,9 +47,8 @@ interface Context {
 export async function strike(failure: PlannedFailure, context: Context): Promise<Aftermath<Struck>> {
   const { drill, seeded, backup, recorder, lastMarker } = context;
   const isTotal = failure.name === 'total-loss';
-  const prepared = isTotal
-    ? { movable: [], saving: [] }
-    : await step('prepare the failure', () => prepare(context), { harness: true });
+  const saving = isTotal ? [] : await step('prepare the failure', () => prepare(context), { harness: true });
+  const anonymous = await findAnonymousData(seeded.session, seeded.data, drill.layout.mounts);
   const containers = isTotal ? [] : await inspectContainers(seeded.session);
   const shares = isTotal ? [] : await keepShares(seeded.session);
   const recovery = new Recovery(drill, seeded, backup, { containers, shares, recorder });
@@ -60,7 +58,8 @@ export async function strike(failure: PlannedFailure, context: Context): Promise
     ? undefined
     : await step('look for the damage', () => findDamage(context), { harness: true });
   const struck = {
-    ...prepared,
+    saving,
+    anonymous,
     failure,
     app,
     recovery,
@@ -89,11 +88,12 @@ const UNHARMED: ProofRow = {
 };
 
 /** The lab has put each service on the node of its data. From now on Swarm may move those that it could move in production. */
-async function prepare({ drill, seeded: { session, data } }: Context): Promise<Prepared> {
-  const movable = orchestratorOf(session).hasNodes ? findMovable(session, drill.layout.mounts) : [];
-  const names = movable.map(({ service }) => service.fullName);
+async function prepare({ drill, seeded: { session, data } }: Context): Promise<SavingServer[]> {
+  const names = drill.placement.movable.flatMap(({ service, directory }) =>
+    directory ? [] : service.fullName,
+  );
   if (names.length > 0) await withoutFacts(() => releaseOn(session, names, new Map()));
-  return { movable, saving: await saveServers(session, data) };
+  return saveServers(session, data);
 }
 
 async function findDamage({ seeded: { session, data }, backup, lastMarker }: Context): Promise<ProofRow[]> {

@@ -31,6 +31,7 @@ interface Constraint {
 const OF_PRODUCTION = /^node\.(id|hostname|ip|platform\.arch)$|^engine\.labels\./i;
 const HOST = /^node\.(id|hostname|ip)$/i;
 const LABEL = /^node\.labels\./i;
+const ENGINE_LABEL = /^engine\.labels\./i;
 
 /**
  * @throws DrillError `usage` for a service that no node could ever run: waiting for it would take the whole RTO
@@ -101,17 +102,37 @@ export function planNodes(
   return { topology, nodes, homes, dropped };
 }
 
-/** Returns the nodes that meet the constraints of the service; undefined if one of them is about production's own nodes. */
-export function allowedNodes({ constraints }: ServiceFacts, { nodes }: NodePlan): string[] | undefined {
-  const rules = constraints.map(parse);
-  if (rules.some(({ field }) => OF_PRODUCTION.test(field))) return undefined;
-  const meets = ({ role, labels }: PlannedNode, { field, operator, value }: Constraint): boolean => {
+/**
+ * Returns the nodes on which Swarm could start the service, if production had the nodes of the plan. A constraint that the lab can't
+ * evaluate, such as one on the processor, excludes no node.
+ */
+export function allowedNodes(service: ServiceFacts, { nodes, homes, dropped }: NodePlan): string[] {
+  const rules = service.constraints.map(parse);
+  if (rules.some((rule) => isHost(rule) || (ENGINE_LABEL.test(rule.field) && rule.operator === '==')))
+    return [homes.get(service.fullName) ?? ''];
+  const meets = ({ name, role, labels }: PlannedNode, rule: Constraint): boolean => {
+    const { field, operator, value } = rule;
     if (field === 'node.role') return value === role;
-    const isEqual = labels[field.replace(LABEL, '')]?.toLowerCase() === value.toLowerCase();
-    return !LABEL.test(field) || isEqual === (operator === '==');
+    if (LABEL.test(field))
+      return (
+        (labels[field.replace(LABEL, '')]?.toLowerCase() === value.toLowerCase()) === (operator === '==')
+      );
+    // A node stands for the host that its services are pinned to.
+    const pins = [...dropped].flatMap(([other, texts]) =>
+      homes.get(other) === name ? texts.map(parse) : [],
+    );
+    return !pins.some((pin) => isHost(pin) && contradict(pin, rule));
   };
   return nodes.filter((node) => rules.every((rule) => meets(node, rule))).map(({ name }) => name);
 }
+
+/** Returns the constraint that names the one host of the service. */
+export const hostOf = ({ constraints }: ServiceFacts): Constraint | undefined =>
+  constraints.map(parse).find(isHost);
+
+/** `node.ip` also takes a subnet. */
+const isHost = ({ field, operator, value }: Constraint): boolean =>
+  operator === '==' && HOST.test(field) && !value.includes('/');
 
 const emptyNodes = ({ managers, workers }: Topology): Constraint[][] =>
   Array.from({ length: managers + workers }, (_, index) => [roleOf(index < managers ? 'manager' : 'worker')]);

@@ -5,24 +5,8 @@ import { listNames, type Names } from '../compare/wording.ts';
 
 /** `at` is where the service is defined: `stack.yml, line 3`. */
 type OfService = { service: string; at: string };
-type Placed = OfService & { volume: string; home: string; node: string; isBackup: boolean };
-
-const pin = ({ service, at, home }: Placed): string =>
-  `Add a placement constraint that only one node meets to the service ${service} (${at}), such as \`deploy: { placement: { constraints: [node.labels.data == true] } }\`, and give that label to the node that has the data (here ${home})`;
 
 export const found = defineFindings({
-  'started-on-empty-volume': (placed: Placed) => ({
-    text: `${placed.service} has no placement constraint that keeps it with its data: Swarm started it on ${placed.node} with an empty volume ${placed.volume}, while the data is on ${placed.home} (${placed.at})`,
-    advice: pin(placed),
-  }),
-  'may-start-on-empty-volume': (placed: Placed) => ({
-    text: `${placed.service} has no placement constraint that keeps it with its data: after this failure, Swarm may start it on ${placed.node}, where it ${placed.isBackup ? 'backs up' : 'gets'} an empty volume ${placed.volume} (${placed.at})`,
-    advice: pin(placed),
-  }),
-  'anonymous-volume-lost': ({ service, at, path }: OfService & { path: string }) => ({
-    text: `${service} keeps its data in ${path} without a named volume, so its new task started empty (${at})`,
-    advice: `Mount a named volume at ${path} in the service ${service}`,
-  }),
   'not-restarted': ({ service, at, isProject }: OfService & { isProject: boolean }) => ({
     text: `${service} did not start again, because it has no restart policy that starts it (${at})`,
     advice: isProject

@@ -32,3 +32,16 @@ export async function inspectContainers(
   };
   return (await Promise.all(session.swarm.nodes.map(onNode))).flat();
 }
+
+/** Whether a container of the service that ran before no longer does. */
+export const hasLostTask = (
+  service: ServiceFacts,
+  before: readonly StackContainer[],
+  then: readonly StackContainer[],
+): boolean =>
+  before.some(
+    (one) =>
+      one.service === service &&
+      isRunning(one) &&
+      !then.some((other) => isRunning(other) && other.inspection.Id === one.inspection.Id),
+  );

@@ -3,13 +3,9 @@ import type { Samples } from '../../../../../support/findings.ts';
 
 const db = { service: 'db', at: 'deploy/shop.yml, line 3' };
 const cache = { service: 'sessions', at: 'deploy/shop.yml, line 20' };
-const placed = { ...db, volume: 'data', home: 'manager-1', node: 'worker-1', isBackup: false };
 const elsewhere = { mount: 'volume uploads', node: 'worker-1', jobNode: 'manager-1' };
 
 export const samples: Samples<typeof found> = {
-  'started-on-empty-volume': [placed],
-  'may-start-on-empty-volume': [placed, { ...placed, service: 'backup', isBackup: true }],
-  'anonymous-volume-lost': [{ ...db, path: '/var/lib/postgresql/data' }],
   'not-restarted': [
     { ...db, isProject: true },
     { ...db, isProject: false },
