@@ -1,13 +1,13 @@
 // What `doctor` finds of a machine without Docker, where the embedded lab would run.
-import { existsSync } from 'node:fs';
-import { readdir, statfs } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { runProgram } from '../../support/program/command.ts';
+import { cachePlace } from '../../support/space/places.ts';
 import { NAMESPACES, tryNamespaces } from '../capsule.ts';
 import { embeddedObstacle } from '../embedded.ts';
-import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
+import { diskRows, type DoctorRow, impossible, ok } from './row.ts';
 
 const NEEDED_BYTES = 4e9;
 
@@ -26,7 +26,7 @@ export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
     ok(subject, 'Linux, root'),
     await checkNamespaces(),
     await checkBuilder(),
-    await checkDisk(),
+    ...diskRows(cachePlace(), NEEDED_BYTES),
     await checkCache(),
   ];
 }
@@ -57,14 +57,6 @@ async function checkBuilder(): Promise<DoctorRow> {
     'needed to build images, but not installed and not in the apt package lists',
     'Run apt-get update, then install mmdebstrap (Debian, Ubuntu).',
   );
-}
-
-async function checkDisk(): Promise<DoctorRow> {
-  const cache = cacheDirectory();
-  let existing = cache;
-  while (!existsSync(existing)) existing = dirname(existing);
-  const fix = 'Free disk space, or set SWARM_DRILL_CACHE to a directory on another disk.';
-  return diskRow(await statfs(existing), cache, NEEDED_BYTES, fix);
 }
 
 async function checkCache(): Promise<DoctorRow> {

@@ -1,22 +1,22 @@
 // What `doctor` finds of a Docker engine, for the user who asks.
-import { statfs } from 'node:fs/promises';
-import { hostname, platform } from 'node:os';
 import { type EngineInUse, refusalOf, type RefusedEngine } from '../choose-engine.ts';
 import type { EngineInfo } from '../engine/api.ts';
 import { connect } from '../engine/connect.ts';
 import { type findEngine, openEndpoint } from '../engine/endpoint.ts';
 import type { Engine } from '../engine/engine.ts';
 import { howToReach } from '../engine/reach.ts';
+import { dataRootHere } from '../guard/engine-places.ts';
 import { askForRecipe } from '../image/ask.ts';
 import { unavailableError } from '../image/availability.ts';
 import { nodeRecipe } from '../image/engine-versions.ts';
 import { canBuildImages, toolsRecipe } from '../image/images.ts';
 import { obstacleIn } from '../settings.ts';
 import { listFreeSubnets, NO_SUBNET } from '../subnets.ts';
-import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
+import { diskRows, type DoctorRow, impossible, ok } from './row.ts';
 
 /** Images of nodes and tools, and what is unpacked from them. */
 const NEEDED_BYTES = 3e9;
+const PRUNE = 'Remove what the engine no longer needs, e.g. with `docker system prune`.';
 
 /** A digest as the default would rule out images from `docker load`, which have none. */
 const PINNED_BY_TAG = `Lab nodes use the image tag ${nodeRecipe.registry}. With \`run --engine-version <Docker version>\`, they use an image that swarm-drill pins by digest`;
@@ -46,7 +46,7 @@ export async function checkEngine(
     ...((await listFreeSubnets(engine)).length > 0
       ? []
       : [impossible('networks', NO_SUBNET.reason, NO_SUBNET.hint)]),
-    ...(await checkEngineDisk(info)),
+    ...dataRootHere(info).flatMap((place) => diskRows(place, NEEDED_BYTES, PRUNE)),
   ];
 }
 
@@ -81,13 +81,4 @@ async function checkImages(engine: Engine, info: EngineInfo): Promise<DoctorRow>
     return impossible(subject, message, hint);
   const detail = `${message}: they are built from Debian packages instead`;
   return { subject, state: 'unproven', detail, fix: hint };
-}
-
-/** Only where the engine's disk can be seen from here. */
-async function checkEngineDisk({ Name, DockerRootDir }: EngineInfo): Promise<DoctorRow[]> {
-  const isHere = platform() === 'linux' && Name === hostname();
-  const disk = isHere ? await statfs(DockerRootDir).catch(() => undefined) : undefined;
-  if (!disk) return [];
-  const fix = 'Remove what the engine no longer needs, e.g. with `docker system prune`.';
-  return [diskRow(disk, DockerRootDir, NEEDED_BYTES, fix)];
 }

@@ -1,5 +1,5 @@
 // A line of what `doctor` finds.
-import type { StatsFs } from 'node:fs';
+import type { PlaceHere } from '../../support/space/places.ts';
 
 export interface DoctorRow {
   readonly subject: string;
@@ -17,11 +17,13 @@ export const impossible = (subject: string, detail: string, fix: string): Doctor
   fix,
 });
 
-/** @param needed bytes @param fix what makes room */
-export function diskRow({ bavail, bsize }: StatsFs, place: string, needed: number, fix: string): DoctorRow {
-  const free = bavail * bsize;
-  const detail = `${gigabytes(free)} free for ${place}, ${gigabytes(needed)} needed`;
-  return free >= needed ? ok('disk', detail) : impossible('disk', detail, fix);
+/** Returns no row if the place can't be measured. @param needed bytes @param fix what makes room */
+export function diskRows(place: PlaceHere, needed: number, fix = place.advice): DoctorRow[] {
+  const space = place.read();
+  if (!space) return [];
+  const free = space.bavail * space.bsize;
+  const detail = `${gigabytes(free)} free for ${place.path}, ${gigabytes(needed)} needed`;
+  return [free >= needed ? ok('disk', detail) : impossible('disk', detail, fix)];
 }
 
 const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`;

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { hostname, platform } from 'node:os';
 import { createInterface } from 'node:readline';
-import { type Place, placeHere, type Space } from '../../support/space/places.ts';
+import { type Place, type PlaceHere, placeHere, type Space } from '../../support/space/places.ts';
 import type { EngineInfo } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { LabFacts } from '../lab.ts';
@@ -10,7 +10,7 @@ import type { LabFacts } from '../lab.ts';
 const OTHER_ENGINE = 'Free disk space there, or select an engine with a larger disk with --engine.';
 
 /** For the time before the engine has an image that could measure it. Returns nothing for an engine on another machine. */
-export const dataRootHere = ({ Name, DockerRootDir }: EngineInfo): Place[] =>
+export const dataRootHere = ({ Name, DockerRootDir }: EngineInfo): PlaceHere[] =>
   platform() === 'linux' && Name === hostname() && existsSync(DockerRootDir)
     ? [{ ...placeHere("the engine's data root", DockerRootDir, OTHER_ENGINE), hasNodes: true }]
     : [];

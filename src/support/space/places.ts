@@ -18,7 +18,12 @@ export interface Place {
   read(): Space | undefined | Promise<Space | undefined>;
 }
 
-export function placeHere(name: string, path: string, advice: string): Place {
+export interface PlaceHere extends Place {
+  readonly path: string;
+  read(): Space | undefined;
+}
+
+export function placeHere(name: string, path: string, advice: string): PlaceHere {
   const read = (at = path): Space | undefined => {
     try {
       return statfsSync(at);
@@ -27,12 +32,12 @@ export function placeHere(name: string, path: string, advice: string): Place {
       return dirname(at) === at ? undefined : read(dirname(at));
     }
   };
-  return { name: `${name} ${path}`, advice, read };
+  return { name: `${name} ${path}`, path, advice, read };
 }
 
 const orMove = (how: string): string => `Free disk space there, or ${how} a directory on a larger disk.`;
 
-export const cachePlace = (): Place =>
+export const cachePlace = (): PlaceHere =>
   placeHere('the cache directory', cacheDirectory(), orMove('set SWARM_DRILL_CACHE to'));
 
 /** @param options.isEmbedded whether the lab is in the cache @param options.reports the drill's report directory, once there is one */
