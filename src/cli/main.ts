@@ -2,7 +2,7 @@
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
 import { GROUPS, LISTINGS } from './listings.ts';
-import { takeKeyVariable } from '../records/evidence/read-key.ts';
+import { takeKeyVariable } from '../records/evidence/key-variable.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
 import { hideCryptoWarning } from '../support/quiet-node.ts';
 

@@ -5,19 +5,10 @@ import { decodeText } from '../../support/read-text.ts';
 import { systemReason } from '../../support/system-error.ts';
 import { parseSigningKey, type SigningKey } from './format/keys.ts';
 import { findKeyFile } from './key-place.ts';
+import { KEY_VARIABLE, keyInVariable } from './key-variable.ts';
 
 /** Names the file with the private key. */
 const KEY_FILE_VARIABLE = 'SWARM_DRILL_SIGNING_KEY_FILE';
-/** Has the key itself, for a container. */
-const KEY_VARIABLE = 'SWARM_DRILL_SIGNING_KEY';
-
-let inVariable = '';
-
-/** Takes the key out of the environment, so that no drill and no other program inherits it. */
-export function takeKeyVariable(): void {
-  inVariable = process.env[KEY_VARIABLE] ?? '';
-  Reflect.deleteProperty(process.env, KEY_VARIABLE);
-}
 
 /**
  * Reads the key from the file or the descriptor with this number, else from the file that the environment names, else from its variable.
@@ -34,13 +25,14 @@ export async function readSigningKey(
       'Pass either --signing-key or --signing-key-fd, not both.',
     );
   const source = descriptor ?? findKeyFile(file ?? environment[KEY_FILE_VARIABLE] ?? '');
-  if (source === '') return inVariable === '' ? undefined : { key: parseVariable(), warnings: [] };
+  if (source === '') return keyInVariable() === '' ? undefined : { key: parseVariable(), warnings: [] };
   const from = typeof source === 'number' ? `file descriptor ${source}` : source;
   const key = parseSigningKey(decodeText(read(source, from), from), from);
   return { key, warnings: typeof source === 'number' ? [] : exposureWarnings(source) };
 }
 
 function parseVariable(): SigningKey {
+  const inVariable = keyInVariable();
   if (inVariable.includes('-----BEGIN')) return parseSigningKey(inVariable, KEY_VARIABLE);
   throw usage(
     `${KEY_VARIABLE} does not contain a private key (PEM)`,
