@@ -1,14 +1,9 @@
 // Tonight's part of an entry with `part`: chosen from what the store lists and what earlier drills have restored, before any node starts.
 import { countFiles } from '../verify/trends/count-files.ts';
-import {
-  afterFailure,
-  afterRestore,
-  type Choice,
-  choosePart,
-  type Measured,
-} from '../verify/trends/parts/choose.ts';
+import { afterFailure, afterRestore, choosePart, type Measured } from '../verify/trends/parts/choose.ts';
 import { readTurns, rememberTurns, type Turns } from '../verify/trends/parts/memory.ts';
 import { estimateWhole, measureProgress } from '../verify/trends/parts/progress.ts';
+import { SQLITE_LOG } from '../verify/production/manifest/format.ts';
 import type { Counted } from '../../model/contents.ts';
 import type { PartFact } from '../../model/part.ts';
 import { splitAtTar } from '../../sources/archives/inside.ts';
@@ -18,7 +13,6 @@ import type { StoredFile, StoredItem } from '../../sources/store.ts';
 import { iterate } from '../../support/backports/backports.ts';
 import { utcNow } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
-import { formatSize } from '../../support/size.ts';
 import { WHOLE_DATABASE } from '../../project/drill-file/may-be-in-parts.ts';
 import type { FilesTarget } from '../../project/drill-file/targets.ts';
 import { type Tops, topsOf } from './top-folders.ts';
@@ -63,17 +57,22 @@ export async function findPart(
   const isNamed = (path: string): boolean => patterns.some((pattern) => isBelow(pattern, path));
   const folders = checkListing(name, files, part.always).filter(isNamed);
   const turns = file === undefined ? undefined : (await readTurns(file))[name];
+  // A database of any name is damaged without its log.
+  const withLog = new Set(
+    iterate(files).flatMap(({ path }) => (SQLITE_LOG.test(path) ? [path.replace(SQLITE_LOG, '')] : [])),
+  );
   const choice = choosePart(
     iterate(files).filter(({ type }) => type === 'file' || type === 'symlink'),
-    { size: part.size, isAlways: (path) => isNamed(path) || DATABASE_FILE.test(path) },
+    {
+      size: part.size,
+      isAlways: (path) =>
+        isNamed(path) || DATABASE_FILE.test(path) || withLog.has(path.replace(SQLITE_LOG, '')),
+    },
     turns,
   );
   const chosen = [...choice.chosen];
-  if (chosen.length === 0)
-    throw usage(
-      `restore.${name}: every file is larger than the size in \`part\``,
-      `Raise \`part\` to ${formatSize(largestOf(choice))}.`,
-    );
+  // The check of the restored files reports a backup without any.
+  if (chosen.length === 0) return undefined;
   const smallest = chosen.reduce((least, one) => (one.bytes < least.bytes ? one : least));
   const keep = async (after: Turns) => {
     if (file !== undefined && isKept) await rememberTurns(file, { [name]: after });
@@ -94,8 +93,6 @@ export async function findPart(
     failed: async () => ({ ...(await keep(afterFailure(choice, turns, utcNow()))), estimate: null }),
   };
 }
-
-const largestOf = ({ files }: Choice): number => files.reduce((most, { bytes }) => Math.max(most, bytes), 0);
 
 /** Whether the pattern matches the path, or a folder that has it. */
 function isBelow(pattern: readonly string[], path: string): boolean {

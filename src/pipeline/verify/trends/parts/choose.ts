@@ -19,8 +19,6 @@ export interface Choice {
   /** All files of the backup, in its order. */
   readonly files: readonly Candidate[];
   readonly chosen: ReadonlySet<Candidate>;
-  /** How many no part has room for. */
-  readonly tooLarge: number;
 }
 
 /** A part that is so full takes no further files from all over the backup. */
@@ -32,6 +30,8 @@ const FULL = 0.99;
  * 2. the one file that has waited longest, for which new files might never leave room;
  * 3. files that are new since the last drill;
  * 4. all others, those that were restored longest ago first. They stay in the order of the backup, where neighbours share a pack.
+ *
+ * A file that is larger than the size comes on top when it is its turn, one in a night.
  */
 export function choosePart(
   listed: Iterable<ListedFile>,
@@ -48,10 +48,9 @@ export function choosePart(
   const most =
     'bytes' in size ? size.bytes : Math.ceil(size.share * files.reduce((sum, { bytes }) => sum + bytes, 0));
   const chosen = new Set(files.filter(({ path }) => isAlways(path)));
-  const waiting = files
-    .filter((file) => !chosen.has(file) && file.bytes <= most)
-    .sort((a, b) => a.night - b.night);
-  const tooLarge = files.length - chosen.size - waiting.length;
+  const rest = files.filter((file) => !chosen.has(file)).sort((a, b) => a.night - b.night);
+  const waiting = rest.filter(({ bytes }) => bytes <= most);
+  const large = rest.filter(({ bytes }) => bytes > most);
 
   // The backup of the last drill was made up to a day before it.
   const since = Date.parse(nights.at(-1)?.at ?? '') - 86_400_000;
@@ -72,7 +71,14 @@ export function choosePart(
       taken += file.bytes;
     } else if (taken >= most * FULL) break;
   }
-  return { files, chosen, tooLarge };
+  const isDue = ({ night }: Candidate): boolean =>
+    night < 0 || night < (others[0]?.night ?? nights.length - 1);
+  const extra =
+    large.find(({ key }) => again.has(key)) ??
+    large.find((file) => isDue(file) && !isNew(file)) ??
+    large.find((file) => isDue(file) || waiting.length === 0);
+  if (extra) chosen.add(extra);
+  return { files, chosen };
 }
 
 /** What a drill has measured of its part. */

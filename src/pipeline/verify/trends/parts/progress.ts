@@ -16,10 +16,7 @@ const amountOf = (files: readonly ListedFile[]): Amount => ({
 });
 
 /** @param turns with this drill's night, if its part has come back */
-export function measureProgress(
-  { files, chosen, tooLarge }: Choice,
-  turns: Turns,
-): Omit<PartFact, 'of' | 'estimate'> {
+export function measureProgress({ files, chosen }: Choice, turns: Turns): Omit<PartFact, 'of' | 'estimate'> {
   const since = Date.parse(turns.at) - RECENT_DAYS * 86_400_000;
   const isRecent = new Map<string, boolean>();
   for (const { at, keys } of turns.nights) {
@@ -48,7 +45,7 @@ export function measureProgress(
     restored: amountOf(turns.failed === undefined ? [...chosen] : []),
     recent: amountOf(files.filter(({ key }) => isRecent.get(key))),
     never,
-    tooLarge,
+    tooLarge: 0,
   };
 }
 

@@ -90,22 +90,39 @@ test('a part that did not come back comes again, before any new file', () => {
   expect(drill(2, [...filesIn('new', 2, 10, 2), ...files]).paths).toEqual(paths);
 });
 
-test('new files do not keep a large one waiting forever, and one that fits no part is named', () => {
+test('new files do not keep a large one waiting forever', () => {
   const drill = drills({ bytes: 100 });
-  const files = [...filesIn('a', 5, 10), ...filesIn('film', 1, 95), ...filesIn('disk', 1, 101)];
+  const files = [...filesIn('a', 5, 10), ...filesIn('film', 1, 95)];
   drill(0, files);
   const second = drill(1, [...filesIn('new', 1, 10, 1), ...files]);
   expect(second.paths).toEqual(['film/0.jpg']);
   expect(describeProgress({ ...second, of: 'photos', estimate: null })).toBe(
-    'the restore target "photos" has 256 B, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 56.6 % of the data. Not yet restored by any run: all of the directory disk/ (101 B), all of the directory new/ (10 B). 1 file would not fit into any part: raise `part`, or name it in `always`',
+    'the restore target "photos" has 155 B, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 93.5 % of the data. Not yet restored by any run: all of the directory new/ (10 B)',
   );
+});
+
+test.for([0, 5, 40])('files that are larger than the part take turns, beside %i small ones', (small) => {
+  const drill = drills({ bytes: 100 });
+  const files = [...filesIn('a', small, 10), ...filesIn('disk', 3, 500)];
+  const nights = Array.from({ length: 16 }, (_, night) => drill(night, files).paths);
+  for (const paths of nights) expect(paths.filter((path) => path.startsWith('disk')).length).toBeLessThan(2);
+  for (const half of [nights.slice(0, 8), nights.slice(8)])
+    expect(new Set(half.flat()).size).toBe(files.length);
+});
+
+test('a large file that did not come back comes again', () => {
+  const drill = drills({ bytes: 100 });
+  const files = filesIn('disk', 3, 500);
+  drill(0, files);
+  expect(drill(1, files, { fails: true }).paths).toEqual(['disk/1.jpg']);
+  expect(drill(2, [...filesIn('added', 1, 500), ...files]).paths).toEqual(['disk/1.jpg']);
 });
 
 test('what is always needed comes on top of the part, and a file with another size is new', () => {
   const drill = drills({ bytes: 10 }, /^config/);
   const config = filesIn('config', 1, 500);
   expect(drill(0, [...config, ...filesIn('a', 1, 10)]).paths).toEqual(['config/0.jpg', 'a/0.jpg']);
-  expect(drill(1, [...config, ...filesIn('a', 1, 11)]).never).toMatchObject([{ folder: 'a' }]);
+  expect(drill(1, [...config, ...filesIn('a', 2, 9)], { fails: true }).never).toMatchObject([{ folder: 'a', files: 2 }]);
 });
 
 test('the memory has no names, the newer of two wins, and a damaged one is none', async () => {
