@@ -20,7 +20,7 @@ import { reasonOf } from '../../../support/errors.ts';
 import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
-import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
+import { countNights, hasMoreThanSize, isCountedAlike, withSmallerCounted } from './earlier.ts';
 import { findLostBackups } from './lost-backups.ts';
 import { productionOf } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
@@ -62,7 +62,7 @@ async function compareAll(
     ({ name, earlier, ...night }) => ({
       ...night,
       of: name,
-      before: withoutRepeats([...earlier, ...(known[name] ?? [])], night.now),
+      before: withSmallerCounted(withoutRepeats([...earlier, ...(known[name] ?? [])], night.now), night.now),
     }),
   );
   const lastRowsCheck = file === undefined ? undefined : (await readCheckNights(file, '/rows')).at(-1);

@@ -163,6 +163,12 @@ function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: 
   return { now: first, earlier, smaller };
 }
 
+/** The oldest backup has nothing to be smaller than. If it is the only one, nothing shows that files usually shrink. @param before oldest first */
+export const withSmallerCounted = (before: readonly Contents[], now: Contents): readonly Contents[] =>
+  SMALLER in now.flaws && !before.some(({ flaws }) => SMALLER in flaws)
+    ? before.map((one) => (one === before.at(-1) ? { ...one, flaws: { ...one.flaws, [SMALLER]: 0 } } : one))
+    : before;
+
 /** How large the dumps are shows much of what is not known of those that no drill has loaded. */
 function compareSizes(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): ListedBackups {
   const sizeOf = ({ bytes }: StoredItem) => ({ bytes: { [DUMP]: bytes } });

@@ -174,7 +174,20 @@ test('files that were cut off stay a loss until they are whole again, and are na
   ).toMatchObject({ result: 'pass' });
 });
 
-test('so does a damaged file of accepted changes', async () => {
+test.for([
+  [9, false, 'pass'],
+  [4, false, 'fail'],
+  [4, true, 'fail'],
+] as const)(
+  'compares a file of %i bytes with the only earlier backup (drilled: %s)',
+  async ([bytes, isDrilled, result]) => {
+    if (isDrilled) await compare(nightOf(1, 40));
+    const entries = pictures(40).map((one, index) => (index === 0 ? { ...one, bytes } : one));
+    expect(await compare({ ...nightOf(2, 40, () => [nightOf(1, 40)]), entries })).toMatchObject({ result });
+  },
+);
+
+test('a damaged file of accepted changes leaves a drill inconclusive', async () => {
   await writeFile(join(directory, 'shop.accepted.json'), '{ "accepted": 1, "changes": [\n<<<<<<< HEAD\n');
   const night = nightOf(2, 40, () => [nightOf(1, 40)]);
   expect(await compare(night)).toMatchObject({ result: 'unproven', required: true });
