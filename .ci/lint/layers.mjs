@@ -5,6 +5,7 @@ const METHODS = 'pipeline/backup/methods';
 const BASELINE = 'pipeline/verify/baseline';
 const TRENDS = 'pipeline/verify/trends';
 const MANIFEST = 'pipeline/verify/production/manifest';
+const FORMATS = 'pipeline/verify/application/formats';
 const REPORT = 'pipeline/report';
 const EVIDENCE_FORMAT = 'records/evidence/format';
 
@@ -35,7 +36,7 @@ const STEPS = [
   'drill-kinds/backup-job',
   'drill-kinds',
 ];
-const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST];
+const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST, FORMATS];
 const BELOW_RECORDS = ['support', 'model', 'drill', REPORT];
 
 /**
@@ -70,6 +71,7 @@ const LIBRARY = {
 
   [TRENDS]: { may: ['support', 'model'] },
   [MANIFEST]: { may: ['support', 'model'] },
+  [FORMATS]: { may: [...BASICS, 'lab/containers'] },
   [REPORT]: { may: ['support', 'model', 'drill'] },
   ...inOrder(STEPS, BELOW_STEPS),
   'drill-kinds/backup-job': {

@@ -1,6 +1,7 @@
 // Puts files of a backup into a volume or a directory of a node, and compares what has arrived with what the store lists.
 import type { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
+import type { DatabaseAtRest } from '../verify/application/formats/read-formats.ts';
 import { fileCounter } from '../verify/trends/count-files.ts';
 import { openDump } from '../../databases/common/dump-format.ts';
 import { outputOrThrow } from '../../lab/containers/sidecar.ts';
@@ -96,6 +97,10 @@ export interface Arrived {
   readonly top: string;
   /** Undefined for a single file. */
   readonly tops?: Tops | undefined;
+  /** The files whose size is a whole number of pages, as that of an embedded database is. */
+  readonly paged: readonly string[];
+  /** The SQLite files among them before any service started, or why they could not be checked. */
+  readonly atRest?: readonly DatabaseAtRest[] | Error;
 }
 
 /** Prints what `compareListing` reads. */
@@ -173,6 +178,8 @@ export async function compareArrived(volume: Volume, entries: Iterable<StoredEnt
   );
 }
 
+const SMALLEST_PAGE = 512;
+
 /** Remembers one number for each entry that it expects: a list of a million files would take a gigabyte. */
 export async function compareListing(listing: Readable, entries: Iterable<StoredEntry>): Promise<Arrived> {
   const expected = new Map<number, number>();
@@ -190,11 +197,13 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
   const others = new Map<string, StoredEntry>();
   const counter = fileCounter();
   const collector = topsCollector();
+  const paged: string[] = [];
   let folders: readonly string[] | undefined;
   for await (const line of linesOf(listing, 'utf8', '\0')) {
     const entry = readEntry(line);
     counter.add(entry);
     collector.add(entry);
+    if (entry.type === 'file' && entry.bytes > 0 && entry.bytes % SMALLEST_PAGE === 0) paged.push(entry.path);
     if (entry.type !== 'directory') folders = commonFolders(folders, entry.path);
     // The store has no list of what is in a tar: everything in it has arrived.
     if (!hasList) compared++;
@@ -212,5 +221,6 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     counted: counter.counted(),
     top: (folders ?? []).join('/'),
     tops: collector.tops(),
+    paged,
   };
 }

@@ -20,7 +20,7 @@ import { putPart } from './bring-part.ts';
 import { putDump } from './load-dumps.ts';
 import { type Arrived, compareArrived, createDestination } from './files.ts';
 import { fillServers, listLoadedTables } from './fill-servers.ts';
-import { putFiles } from './bring-files.ts';
+import { inspectArrived, putFiles } from './bring-files.ts';
 import type { Artifacts, RestoredData, RestoredEntry } from './restored-data.ts';
 import { withoutKnown } from './swarm/swarm-contents.ts';
 import type { SwarmFile } from './swarm/file.ts';
@@ -143,7 +143,7 @@ export async function restoreData(
     const arrived = await step(`restore a part of ${target.name}`, () =>
       putPart(session, { ...one, target }, { part, onArtifact }),
     );
-    entries.set(target.name, { ...arrived, kind: 'files' });
+    entries.set(target.name, await inspectArrived(session, { ...one, target }, arrived));
   }
   const targets = stored.map(({ target }) => target);
   const loadsBeside = (source: string): boolean =>
@@ -163,7 +163,7 @@ export async function restoreData(
         step(`restore ${name}`, async () => {
           const put = () => restoreFiles({ ...one, target });
           const arrived = await (loadsBeside(target.source) ? inBackground(put) : put());
-          entries.set(name, { ...arrived, kind: 'files' });
+          entries.set(name, await inspectArrived(session, { ...one, target }, arrived));
         }),
       );
     else if (target.kind === 'load') loads.push({ ...one, target });

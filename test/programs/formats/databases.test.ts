@@ -1,8 +1,11 @@
 // What the reader of formats says about SQLite files, also while an application has them open.
 import { once } from 'node:events';
-import { readdir } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test, type TestContext } from 'vitest';
+import type { DatabaseAtRest } from '../../../src/pipeline/verify/application/formats/read-formats.ts';
+import { withAtRest } from '../../../src/pipeline/verify/application/judge-files.ts';
 import { brokenPaths, createFolder, pythonOrUnproven } from './folder.ts';
 
 const FILL = `
@@ -22,6 +25,40 @@ async function withDatabase(context: TestContext, ...lines: string[]) {
   await folder.python('-c', [FILL, ...lines].join('\n'));
   return folder;
 }
+
+const AT_REST = join(import.meta.dirname, '../../../src/pipeline/verify/application/formats/at_rest.py');
+const readAtRest = async (context: TestContext, path: string): Promise<DatabaseAtRest[]> =>
+  JSON.parse(
+    (await execa(pythonOrUnproven(context), ['-B', AT_REST, path], { input: '["a.db", "gone"]' })).stdout,
+  ) as DatabaseAtRest[];
+
+test('finds a copy whose table is older than its index, although each page is whole', async (context) => {
+  const { read, path } = await withDatabase(
+    context,
+    "old = open('a.db', 'rb').read()",
+    "(text,) = db.execute('SELECT text FROM notes WHERE rowid = 7').fetchone()",
+    "db.execute('UPDATE notes SET text = ? WHERE rowid = 7', [text[:-1] + 'x'])",
+    "new = bytearray(open('a.db', 'rb').read())",
+    // 13 marks a leaf of a table.
+    'for at in range(4096, len(old), 4096):\n  if old[at] == 13: new[at : at + 4096] = old[at : at + 4096]',
+    "open('a.db', 'wb').write(new)",
+  );
+  const later = await read();
+  expect(later.kinds.databases).toMatchObject({ read: 1, broken: 0 });
+  expect(withAtRest(later, await readAtRest(context, path))).toMatchObject({
+    kinds: { databases: { read: 1, broken: 1 } },
+    examples: [{ path: 'a.db', reason: expect.stringContaining('missing from index') }],
+  });
+});
+
+test('passes a copy with its logs, and finds one that has only the -shm file', async (context) => {
+  const { path } = await withDatabase(context, WAL, 'add(1)', 'os._exit(0)');
+  expect(await readAtRest(context, path)).toEqual([{ path: 'a.db' }]);
+  await rm(join(path, 'a.db-wal'));
+  expect(await readAtRest(context, path)).toEqual([
+    { path: 'a.db', reason: expect.stringContaining('-wal') },
+  ]);
+});
 
 test('finds a page that is lost', async (context) => {
   const { read, change } = await withDatabase(context);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { judgeFiles } from '../../../src/pipeline/verify/application/judge-files.ts';
 import { readBaseline } from '../../../src/pipeline/verify/application/lost-formats.ts';
+import { like } from '../../support/expected-finding.ts';
 import { openNights } from '../../support/past.ts';
 import { createFolder } from './folder.ts';
 
@@ -46,13 +47,15 @@ test.for([
     expect(await night()).toEqual({ result: 'pass', detail: 'read all 40 files', reasons: [] });
     await remove(named('photo#.gif', files));
     await add(named(pattern, files), random);
-    expect(await night()).toMatchObject({ result: 'fail', reasons: [finding] });
+    expect(await night()).toMatchObject({ result: 'fail', reasons: expect.arrayContaining([like(finding)]) });
     await add(named('new#.gif'), picture);
-    expect(await night()).toMatchObject({ result: 'fail', reasons: [finding] });
+    expect(await night()).toMatchObject({ result: 'fail', reasons: expect.arrayContaining([like(finding)]) });
     await nights.accept('on purpose');
     expect(await night()).toMatchObject({
       result: 'pass',
-      reasons: [{ params: { acceptedBecause: 'on purpose' } }],
+      reasons: expect.arrayContaining([
+        like({ code: finding.code, params: { acceptedBecause: 'on purpose' } }),
+      ]),
     });
     expect((await night()).detail).toMatch(`; ${files} of unknown format could not be checked`);
     expect(await readFile(nights.file, 'utf8')).not.toContain('photo');
@@ -100,7 +103,7 @@ test('remembers files and findings across the parts of a backup', async (context
 });
 
 test.for(['#.gif', '#.gif.locked'])(
-  'neither passes nor fails if %s was never readable',
+  'is inconclusive if %s was never readable, until that is accepted',
   async (pattern, context) => {
     const { add, night, nights } = await openUploads(context);
     // As 0.2.0 has stored it.
@@ -110,7 +113,7 @@ test.for(['#.gif', '#.gif.locked'])(
     await add(['README.txt'], String);
     for (const said of [await night(), await night()])
       expect(said).toMatchObject({
-        result: 'open',
+        result: 'unproven',
         reasons: [
           {
             code: 'file-format-unrecognised',
@@ -119,5 +122,21 @@ test.for(['#.gif', '#.gif.locked'])(
           },
         ],
       });
+    await nights.accept('the application encrypts uploads');
+    await add(named(`new${pattern}`), random);
+    expect(await night()).toMatchObject({ result: 'open' });
+  },
+);
+
+test.for([
+  [2, 'pass'],
+  [12, 'unproven'],
+] as const)(
+  'judges %i encrypted pictures beside 40 good ones in a first night',
+  async ([files, result], context) => {
+    const { add, night } = await openUploads(context);
+    await add(named('#.gif'), picture);
+    await add(named('old#.gif', files), random);
+    expect(await night()).toMatchObject({ result });
   },
 );

@@ -3,6 +3,7 @@ import type { Volume } from '../../../lab/containers/volume.ts';
 import type { EmbeddedDatabase } from '../../../databases/database.ts';
 import type { StoredFile } from '../../../sources/store.ts';
 import { monotonic, type Seconds } from '../../../support/clock.ts';
+import type { DatabaseAtRest } from './formats/read-formats.ts';
 import type { Session } from '../../deploy/session.ts';
 
 /** Services that were let start. */
@@ -28,6 +29,8 @@ export interface RestoredApplication extends Started {
   readonly meantEmpty: readonly string[];
   /** Whether a manifest covers the folder, and the restore lacks none of its files. */
   readonly isAsInProduction?: (folder: Folder) => Promise<boolean>;
+  /** Returns the folder's SQLite files as they were before any service started. @throws if they could not be checked */
+  readonly atRestIn?: (folder: Folder) => readonly DatabaseAtRest[];
   /** Full names of the services that have answered the drill already. */
   readonly answered: ReadonlySet<string>;
   /** A runbook may leave services out. */

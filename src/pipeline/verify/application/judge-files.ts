@@ -1,16 +1,25 @@
 // Decides whether broken files are a finding. Every real library has a few broken pictures; no application can spare a repository or a database.
+import { posix } from 'node:path';
 import type { Finding as Coded } from '../../../model/finding.ts';
 import { singularOf } from '../../../support/count.ts';
 import { noteInFull } from '../../../support/redaction/in-full.ts';
-import { asWallTime, type RestoredApplication } from './application.ts';
+import { asWallTime, type Folder, type RestoredApplication } from './application.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from './findings.ts';
-import { type FileKind, type FormatsRead, type KindRead, readFormats } from './formats/read-formats.ts';
+import { folderOf } from '../trends/count-files.ts';
+import {
+  type DatabaseAtRest,
+  type FileKind,
+  type FormatsRead,
+  type KindRead,
+  readFormats,
+} from './formats/read-formats.ts';
 import {
   findUnreadableKinds,
   hasLostFormat,
   judgeLostFormats,
   readBaseline,
   type SampledFolder,
+  unreadableIn,
 } from './lost-formats.ts';
 import { NO_FILES } from './wording/checks.ts';
 import {
@@ -31,10 +40,14 @@ export async function checkFiles(application: RestoredApplication, past: Past): 
   const seconds = application.seconds * SHARE_OF_TIME;
   const writtenSince = asWallTime(application.startedAt);
   const all = await Promise.all(
-    folders.map(async ({ name, volume, except, listed }): Promise<FolderRead> => {
+    folders.map(async (folder): Promise<FolderRead> => {
+      const { name, volume, except, listed } = folder;
       const turn = Number(past.usual[turnOf(name)] ?? 0);
       const { tracked } = readBaseline(past.usual, name);
-      const read = await readFormats(volume, { seconds, turn, tracked, writtenSince, except });
+      const read = withAtRest(
+        await readFormats(volume, { seconds, turn, tracked, writtenSince, except }),
+        listAtRest(application, folder),
+      );
       for (const { path, reason } of read.examples) noteInFull(`${name}/${path}: ${reason}`);
       for (const { path } of Object.values(read.tracked).filter(hasLostFormat))
         noteInFull(describeLostFile(`${name}/${path}`));
@@ -42,6 +55,32 @@ export async function checkFiles(application: RestoredApplication, past: Past): 
     }),
   );
   return judgeFiles(all, past);
+}
+
+/** An `sqlite` target replaces the copy of the same file. */
+const listAtRest = ({ atRestIn, databaseFiles }: RestoredApplication, folder: Folder): DatabaseAtRest[] =>
+  (atRestIn?.(folder) ?? []).filter(
+    ({ path }) =>
+      !databaseFiles.some(
+        (one) => posix.join(one.volume.name, one.path) === posix.join(folder.volume.name, path),
+      ),
+  );
+
+/** Adds the damage that was found before the services started. */
+export function withAtRest(read: FormatsRead, atRest: readonly DatabaseAtRest[]): FormatsRead {
+  if (atRest.length === 0) return read;
+  const later = read.kinds.databases ?? { all: 0, read: 0, broken: 0, zeros: 0, folders: {} };
+  const added = atRest.flatMap(({ path, reason }) =>
+    reason === undefined || read.examples.some((one) => one.path === path)
+      ? []
+      : { kind: 'databases' as const, path, reason },
+  );
+  const folders = { ...later.folders };
+  for (const { path } of added) folders[folderOf(path)] = (folders[folderOf(path)] ?? 0) + 1;
+  const broken = later.broken + added.length;
+  const checked = Math.max(later.read, atRest.length, broken);
+  const databases = { ...later, all: Math.max(later.all, checked), read: checked, broken, folders };
+  return { ...read, kinds: { ...read.kinds, databases }, examples: [...added, ...read.examples] };
 }
 
 export interface FolderRead extends SampledFolder {
@@ -52,7 +91,7 @@ const turnOf = (folder: string): string => `turn of ${folder}`;
 
 /** Of these, one is too many. */
 const WHOLE: readonly FileKind[] = ['repositories', 'databases'];
-/** While nothing is known of a library, a few broken files and three in a hundred are usual. */
+/** While nothing is known of a library, a few broken files pass, and up to three in a hundred are left to a person. */
 const AT_FIRST = { files: 2, share: 0.03 };
 /** Counts of earlier nights that are kept: enough to know a small share, and to follow a change. */
 const REMEMBERED = 100_000;
@@ -72,13 +111,16 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
   const formats = folders.map((folder) => judgeLostFormats(folder, past));
   const findings = [...kinds, ...formats].flatMap(({ finding }) => finding ?? []);
   const hasFault = findings.some(({ is }) => is === 'fault');
-  const unreadable = hasFault ? [] : folders.flatMap(findUnreadableKinds);
+  const unreadable = folders.flatMap(findUnreadableKinds).map(past.settle);
+  const mostlyUnreadable = hasFault
+    ? undefined
+    : unreadable.find(({ thing, subject = '' }) => thing === unreadableIn(subject).most);
   // These were compared with an earlier drill.
   const lost = formats.reduce(
     (total, { finding }) => total + (finding?.is === 'fault' ? finding.number : 0),
     0,
   );
-  const reason = unreadable[0] ?? whyNothingRead({ all, read, unrecognised });
+  const reason = mostlyUnreadable ?? whyNothingRead({ all, read, unrecognised });
   return {
     findings: [...findings, ...unreadable, ...folders.flatMap(listWarnings)].sort(
       (a, b) => b.number - a.number,
@@ -91,9 +133,12 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     sound: [
       ...kinds.filter(({ counted }) => counted.broken === 0 && counted.read === counted.all),
       ...formats.filter(({ finding }) => !finding),
+      ...folders
+        .filter((one) => !one.isPart && findUnreadableKinds(one).length === 0)
+        .flatMap(({ name }) => Object.values(unreadableIn(name)).map((thing) => ({ thing }))),
     ].map(({ thing }) => thing),
     // A good stylesheet must not earn a pass for a volume of unreadable pictures.
-    compared: unreadable.length > 0 ? 0 : read - unrecognised + Math.min(lost, unrecognised),
+    compared: mostlyUnreadable ? 0 : read - unrecognised + Math.min(lost, unrecognised),
     ...(reason
       ? notCheckedFor([reason])
       : { detail: describeRead({ all, read }, { all: bytes('all'), read: bytes('read') }, unrecognised) }),
@@ -132,17 +177,19 @@ function judgeKind(folder: string, kind: FileKind, counted: KindRead, past: Omit
   const [had = 0, of = 0] = before?.split(' ').map(Number) ?? [];
   const most = WHOLE.includes(kind) ? 0 : mostUsual(read, of > 0 ? { had, of } : undefined);
   const earlier = broken > most && of > 0 && most > 0 ? { damaged: had, read: of } : undefined;
+  // A failed upload leaves a truncated file, but no file of null bytes.
+  const isDoubt = counted.zeros > 0 || (of === 0 && broken > AT_FIRST.files);
   const unsettled: Finding = {
     ...findingOf(kind, { subject: folder, ...countDamaged(counted), ...(earlier && { earlier }) }),
     thing,
-    is: broken > most ? 'fault' : 'remark',
+    is: broken > most ? 'fault' : isDoubt ? 'doubt' : 'remark',
     number: broken,
   };
   const finding = broken === 0 ? undefined : past.settle(unsettled);
   // What was accepted is the new measure.
   const weight = finding?.is !== unsettled.is && finding ? 0 : Math.min(1, REMEMBERED / Math.max(1, of));
   const usual =
-    finding?.is === 'fault'
+    finding && finding.is !== 'remark'
       ? before
       : `${Math.round(had * weight + broken)} ${Math.round(of * weight + read)}`;
   return { thing, counted, finding, usual };

@@ -120,17 +120,27 @@ function nextBaseline({ isPart, read }: SampledFolder, before: Baseline, lost: r
   return { ...estimate(read.sample), tracked, lost: [], replaced: 0 };
 }
 
-/** Names each kind of which most files lack the format of their extension. That alone is no fault: some applications encrypt uploads. */
+/** What `accept` calls them, if they are most files of a kind, and if they are some. */
+export const unreadableIn = (folder: string) => ({
+  most: `unknown formats of ${folder}`,
+  some: `misnamed files of ${folder}`,
+});
+
+/**
+ * Names each kind of which more than a few files lack the format of their extension. Ransomware leaves such files, but so do applications
+ * that encrypt uploads. There, an acceptance covers new uploads too: `judgeLostFormats` still watches the readable files.
+ */
 export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): Finding[] =>
-  Object.entries(sample.named)
-    .filter(([, { all, unrecognised }]) => unrecognised * 2 > all)
+  Object.entries(sample.named).flatMap(([kind, { all, unrecognised }]) => {
+    const isMost = unrecognised * 2 > all;
     // A stray file among many good ones says nothing about the folder.
-    .filter(
-      ([, { unrecognised }]) => unrecognised > Math.min(TOLERATED.files, sample.recognised * TOLERATED.share),
-    )
-    .map(([kind, { all, unrecognised }]) => ({
-      thing: keyOf(name),
-      is: 'remark',
+    const tolerated = isMost
+      ? Math.min(TOLERATED.files, sample.recognised * TOLERATED.share)
+      : Math.max(TOLERATED.files, all * TOLERATED.share);
+    if (unrecognised <= tolerated) return [];
+    return {
+      ...(isMost ? { thing: unreadableIn(name).most, coveredBy: 1 } : { thing: unreadableIn(name).some }),
+      is: 'doubt',
       number: unrecognised,
       ...found('file-format-unrecognised', {
         subject: name,
@@ -139,4 +149,5 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
         files: all,
         isSample: sample.weight > 1,
       }),
-    }));
+    };
+  });

@@ -12,6 +12,7 @@ from urllib.parse import quote
 
 from verdict import STALE_INDEX, UNKNOWN, WHOLE, Verdict, broken
 
+HEADER = b"SQLite format 3\0"
 # The files beside a database that hold a part of it.
 LOGS = (b"-wal", b"-journal")
 # A database with a log is checked as a copy, in which SQLite can apply the log. In bytes.
@@ -30,6 +31,14 @@ def glance(file: BinaryIO) -> Verdict | None:
 
 def check(file: BinaryIO) -> Verdict:
     return glance(file) or while_unchanged(file, check_pages)
+
+
+def check_at_rest(file: BinaryIO) -> Verdict:
+    """For a file that no service has opened yet. Only `integrity_check` finds an index that was copied at another time than its table."""
+    # SQLite creates and removes both together.
+    if os.path.lexists(file.name + b"-shm") and not os.path.lexists(file.name + b"-wal"):
+        return broken("has its -shm file, but not the -wal file with the latest changes")
+    return glance(file) or check_pages(file, "integrity_check")
 
 
 def while_unchanged(file: BinaryIO, look: Callable[[BinaryIO], Verdict]) -> Verdict:
@@ -55,7 +64,7 @@ def size_with_logs(file: BinaryIO) -> int:
 def check_length(file: BinaryIO) -> Verdict:
     """https://www.sqlite.org/fileformat2.html#the_database_header"""
     header = os.pread(file.fileno(), 100, 0)
-    if len(header) < 100 or not header.startswith(b"SQLite format 3\0"):
+    if len(header) < 100 or not header.startswith(HEADER):
         return UNKNOWN
     page_size, changes, pages, valid_for = struct.unpack(">16xH6xII60xI4x", header)
     expected = pages * (65536 if page_size == 1 else page_size)
@@ -65,27 +74,32 @@ def check_length(file: BinaryIO) -> Verdict:
     return WHOLE
 
 
-def check_pages(file: BinaryIO) -> Verdict:
+def check_pages(file: BinaryIO, pragma: str = "quick_check") -> Verdict:
     logs = logs_of(file)
     if logs and size_with_logs(file) <= LARGEST_COPY:
         with tempfile.TemporaryDirectory() as folder:
             copy = os.fsencode(folder) + b"/copy"
             for path in [file.name, *logs]:
                 shutil.copyfile(path, copy + path.removeprefix(file.name))
-            return quick_check(f"file:{quote(copy)}")
-    verdict = quick_check(f"file:{quote(os.path.abspath(file.name))}?immutable=1")
+            return run_check(f"file:{quote(copy)}", pragma)
+    address = f"file:{quote(os.path.abspath(file.name))}"
+    if logs == [file.name + b"-wal"]:
+        # Without locks and in exclusive mode, SQLite reads the log in place, and keeps its index in memory.
+        return run_check(f"{address}?mode=ro&vfs=unix-none", pragma)
+    verdict = run_check(f"{address}?immutable=1", pragma)
     # Without its log, a good database may be in the middle of a change.
     return UNKNOWN if logs and verdict.is_broken else verdict
 
 
-def quick_check(address: str) -> Verdict:
+def run_check(address: str, pragma: str) -> Verdict:
     try:
         with closing(sqlite3.connect(address, uri=True)) as database:
             database.text_factory = lambda text: text.decode(errors="replace")
+            database.execute("PRAGMA locking_mode = EXCLUSIVE")
             database.executescript("PRAGMA trusted_schema = OFF; PRAGMA ignore_check_constraints = ON; PRAGMA synchronous = OFF")
-            said = database.execute("PRAGMA quick_check(1)").fetchone()[0]
+            said = database.execute(f"PRAGMA {pragma}(1)").fetchone()[0]
             if FULL_TEXT.match(said):
-                said = next((line for (line,) in database.execute("PRAGMA quick_check") if not FULL_TEXT.match(line)), None)
+                said = next((line for (line,) in database.execute(f"PRAGMA {pragma}") if not FULL_TEXT.match(line)), None)
     except sqlite3.DatabaseError as error:
         if error.sqlite_errorcode & 0xFF not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
             return UNKNOWN
@@ -94,4 +108,4 @@ def quick_check(address: str) -> Verdict:
         return STALE_INDEX
     if said == "ok":
         return WHOLE
-    return UNKNOWN if UNSUPPORTED.search(said) else broken(f"quick_check: {said.splitlines()[-1]}")
+    return UNKNOWN if UNSUPPORTED.search(said) else broken(f"{pragma}: {said.splitlines()[-1]}")

@@ -89,19 +89,33 @@ const modules = (): Record<string, string> =>
  * Does not prove that the middle of a file is right, unless its format has checksums.
  * @throws DrillError `formats-unread` if the program itself fails, which says nothing about the backup
  */
-export async function readFormats(
-  { swarm, node, name }: Volume,
-  options: FormatsOptions,
-): Promise<FormatsRead> {
+export const readFormats = (volume: Volume, options: FormatsOptions): Promise<FormatsRead> =>
+  runOn(volume, 'main.py', options);
+
+/** An SQLite file as the backup has it. Neither field is for reports. */
+export interface DatabaseAtRest {
+  readonly path: string;
+  /** Set if it is damaged. */
+  readonly reason?: string;
+}
+
+/**
+ * Checks all of each SQLite file among the paths. No service may have started: it would apply or replace the logs.
+ * @throws as `readFormats`
+ */
+export const checkAtRest = async (volume: Volume, paths: readonly string[]): Promise<DatabaseAtRest[]> =>
+  paths.length === 0 ? [] : runOn(volume, 'at_rest.py', paths);
+
+async function runOn<T>({ swarm, node, name }: Volume, program: string, input: unknown): Promise<T> {
   const { exitCode, output, stderr } = await runSidecar(node, {
     image: swarm.imageOf('tools'),
     user: '0:0',
-    argv: ['python3', '-B', `/${FOLDER}/main.py`, '/volume'],
+    argv: ['python3', '-B', `/${FOLDER}/${program}`, '/volume'],
     volumes: { [name]: '/volume:ro' },
     files: modules(),
-    input: JSON.stringify(options),
+    input: JSON.stringify(input),
   });
-  if (exitCode === 0) return JSON.parse(output) as FormatsRead;
+  if (exitCode === 0) return JSON.parse(output) as T;
   throw new DrillError(`volume ${name}: ${commandReason('python3', exitCode, stderr)}`, {
     code: 'formats-unread',
     node: node.name,

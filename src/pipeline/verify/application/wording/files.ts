@@ -34,8 +34,11 @@ export const found = defineFindings({
     describeDamaged(params, `${params.kind}s`, params.kind === 'file' ? 'damaged' : 'truncated or damaged'),
   'git-repositories-damaged': (params: Damaged) =>
     describeDamaged(params, 'git repositories', 'damaged, according to git fsck'),
-  'sqlite-files-damaged': (params: Damaged) =>
-    describeDamaged(params, 'SQLite databases', 'damaged, according to SQLite’s integrity check'),
+  'sqlite-files-damaged': (params: Damaged) => ({
+    text: describeDamaged(params, 'SQLite databases', 'damaged or incomplete'),
+    advice:
+      'A copy of a database that is in use can be torn, or lack its -wal file. Make the backup job run `sqlite3 app.db ".backup backup.db"`, and restore that file with a `sqlite` target',
+  }),
   'files-may-be-chunks': ({ subject, files }: InFolder<'files'>) =>
     `${subject} has ${count(files, 'file')} that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong`,
   'sqlite-full-text-index-stale': ({ subject, databases }: InFolder<'databases'>) =>
@@ -51,7 +54,7 @@ export const found = defineFindings({
   'file-format-unrecognised': ({ subject, kind, unrecognisedFiles, files, isSample }: Unrecognised) => ({
     text: `${describeShare(unrecognisedFiles, files, `${isSample ? 'sampled ' : ''}${kind}s`)} in "${subject}" ${unrecognisedFiles === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
     advice:
-      'If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.',
+      'If the application encrypts these files, run the suggested `accept` command. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.',
   }),
   'no-file-read-in-time': () => 'no file could be read within the time budget',
   'no-known-file-format': ({ readFiles }: { readFiles: number }) =>

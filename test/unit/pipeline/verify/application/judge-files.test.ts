@@ -45,11 +45,21 @@ test.each([
   [2, 40, 'pass'],
   [3, 30, 'fail'],
   [2, 2, 'fail'],
-  [20, 1000, 'pass'],
+  [20, 1000, 'unproven'],
 ])('judges %i broken pictures of %i in a first night', async (damaged, read, result) => {
   const night = await (await library()).night(damaged, read);
   expect(night).toMatchObject({ result, reasons: [{ code: 'files-damaged', subject: 'uploads' }] });
   expect(night.reasons[0]?.params).toEqual({ kind: 'picture', damaged, read, ...IN_2026 });
+});
+
+test('leaves even one file of null bytes to a person, in each night', async () => {
+  const { night, accept } = await library();
+  await night(0, 1000);
+  for (const said of [await night(1, 1000, { zeros: 1 }), await night(1, 1000, { zeros: 1 })])
+    expect(said).toMatchObject({ result: 'unproven', reasons: [{ params: { filledWithNulls: 1 } }] });
+  await accept('the same in production');
+  expect(await night(1, 1000, { zeros: 1 })).toMatchObject({ result: 'pass' });
+  expect(await night(2, 1000, { zeros: 2 })).toMatchObject({ result: 'unproven' });
 });
 
 test('says which share it has read, and names zeros', async () => {
