@@ -320,10 +320,10 @@ database-not-counted-after-restore:
       reason: only a part of its files was restored
     text: "db is not fully compared with production: not counted after the restore: only a part of its files was restored"
 database-not-counted-in-production:
-  - subject: db
+  - subject: search
     params:
-      reason: the container is not running
-    text: "db is not fully compared with production: not counted in production: the container is not running"
+      reason: its command was never tested
+    text: "search is not fully compared with production: not counted in production: its command was never tested"
 database-not-restored:
   - params:
       database: database shop
@@ -789,7 +789,7 @@ file-format-unrecognised:
       files: 950
       isSample: true
     text: 900 of 950 sampled pictures in "uploads" have no recognisable format. The drill cannot tell whether that is damage, or encryption by the application
-    advice: If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.
+    advice: If the application encrypts these files, run the suggested `accept` command. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.
   - subject: uploads
     params:
       kind: document
@@ -797,7 +797,7 @@ file-format-unrecognised:
       files: 1
       isSample: false
     text: the only document in "uploads" has no recognisable format. The drill cannot tell whether that is damage, or encryption by the application
-    advice: If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.
+    advice: If the application encrypts these files, run the suggested `accept` command. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.
 file-hash-differs-from-production:
   - subject: uploads
     params:
@@ -1779,6 +1779,12 @@ production-database-missing:
       tables: 12
       rows: 4310
     text: "the database billing (db) is missing: production had 12 tables with 4310 rows in it"
+production-database-not-fully-counted:
+  - subject: db
+    params:
+      reason: its container is not running
+    text: "the manifest failed to count all of db: its container is not running"
+    advice: Run `swarm-drill manifest --strict` in production, and fix what it warns of. After a timeout, raise its `--timeout` or `--count-timeout`
 production-definition-missing:
   - subject: db
     params:
@@ -1796,6 +1802,15 @@ production-directory-missing:
       path: uploads/exports
       files: 0
     text: "the directory uploads/exports is missing: production had it, without files so far"
+production-directory-mostly-missing:
+  - subject: uploads
+    params:
+      path: uploads/spool
+      files: 40
+      bytes: 52000
+    text: 40 files (52.0 kB) in uploads/spool are missing, which is over half of what production had there
+    cause: production deleted or replaced them between the manifest and the backup
+    advice: Look at the directory in production. If it still has the files, fix the backup job. If they were deleted on purpose, run the suggested `accept` command
 production-files-emptied:
   - subject: uploads
     params:
@@ -1843,7 +1858,8 @@ production-mount-not-fully-listed:
   - subject: uploads
     params:
       reason: permission denied
-    text: "uploads is not fully compared with production: permission denied"
+    text: "the manifest failed to record all of uploads: permission denied"
+    advice: Run `swarm-drill manifest --strict` in production, and fix what it warns of. After a timeout, raise its `--timeout` or `--count-timeout`
 production-mount-not-listed:
   - params:
       reason: permission denied
@@ -1905,7 +1921,7 @@ project-not-in-manifest:
   - params:
       project: shop
     text: the manifest has no project shop
-    advice: Write the manifest while the containers exist, and use production's project name in the drill
+    advice: "Write the manifest while the containers exist, and use production's project name in `swarm-drill manifest` and in the drill. If the manifest is meant for other projects, set `manifest: false` in the drill file"
 quorum-not-restored:
   - params:
       running: 1
@@ -1965,10 +1981,10 @@ replica-volumes-not-restored:
     params:
       tasks: 3
     text: worker has a separate volume for each of its 3 tasks, but the drill restored only one of them
-    advice: If the volumes differ in production, back up each of them
+    advice: Record a manifest on each node with `swarm-drill manifest`, so that the drill can compare every volume with the restored one. If one volume is enough to restore the service, run the suggested `accept` command
   - subject: agent
     text: agent has a separate volume for each node, but the drill restored only one of them
-    advice: If the volumes differ in production, back up each of them
+    advice: Record a manifest on each node with `swarm-drill manifest`, so that the drill can compare every volume with the restored one. If one volume is enough to restore the service, run the suggested `accept` command
 restore-target-missing:
   - subject: uploads
     params:
@@ -2362,6 +2378,13 @@ service-lacks-tasks:
     params:
       difference: "web runs 0 of 1 tasks (pending: no suitable node)"
     text: "web runs 0 of 1 tasks (pending: no suitable node)"
+service-not-in-manifest:
+  - subject: uploads
+    params:
+      services:
+        - web
+    text: "uploads is not compared with production: the manifest found no container of web"
+    advice: Run `swarm-drill manifest` on the node of the service, before the backup job stops it
 service-not-pinned:
   - subject: shop_db
     params:
@@ -2436,7 +2459,8 @@ sqlite-files-damaged:
       isSample: false
       directories: []
       hasMoreDirectories: false
-    text: the only SQLite database in "data" is damaged, according to SQLite’s integrity check
+    text: the only SQLite database in "data" is damaged or incomplete
+    advice: A copy of a database that is in use can be torn, or lack its -wal file. Make the backup job run `sqlite3 app.db ".backup backup.db"`, and restore that file with a `sqlite` target
 sqlite-full-text-index-stale:
   - subject: data
     params:
@@ -2465,6 +2489,10 @@ swarm-id-changed:
       expected: k3v9x1c7qz0m
       id: p8d2h5n4wy6t
     text: expected the swarm k3v9x1c7qz0m, got p8d2h5n4wy6t
+swarm-node-without-manifest:
+  - subject: web-2
+    text: the backup has no manifest of the swarm node web-2, so data on that node may be missing
+    advice: Run `swarm-drill manifest` on that node too, and back up its file. If the backup already has it, set `manifest` in the drill file to a pattern that matches the files of all nodes. If the node has no data of this application, run the suggested `accept` command
 swarm-object-missing:
   - subject: db_password
     params:

@@ -161,7 +161,12 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       return {
         ...found,
         ordinaryRuns: context.ordinaryRuns,
-        manifestSearch: findManifests(found.stored, { setting: drill.manifest, at: found.at, history }),
+        manifestSearch: findManifests(found.stored, {
+          setting: drill.manifest,
+          at: found.at,
+          history,
+          isSwarm: drill.stack !== undefined,
+        }),
       };
     },
 

@@ -57,6 +57,7 @@ async function checksOfStored(
     setting: drill.manifest,
     at: found.at,
     history: context,
+    isSwarm: session.stacks.some(({ project }) => !project),
   });
   await reportProduction(session, manifests);
   return selectChecks(

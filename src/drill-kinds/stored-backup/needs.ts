@@ -79,7 +79,12 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   const unused = await findUnused(found, { ...request, base: options.base });
   const broughtAlong = { files: [], values: {}, secrets: [] };
   // Only for `validate` and `init`: a run searches later, while its nodes start.
-  const manifests = request.onFound && (await findManifests(found, { setting: drill.manifest }));
+  const manifests =
+    request.onFound &&
+    (await findManifests(found, {
+      setting: drill.manifest,
+      isSwarm: stacks.some(({ project }) => !project),
+    }));
   request.onFound?.({
     ...origins,
     manifests,

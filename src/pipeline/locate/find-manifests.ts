@@ -13,6 +13,7 @@ import { hintOf, reasonOf } from '../../support/errors.ts';
 import { findAreas, findPreviousAreas, type RestoredItem, withSameNight } from './manifests/areas.ts';
 import { type FoundManifests, judgeManifests } from './manifests/judge.ts';
 import { type Area, listByName, listByPattern } from './manifests/list-files.ts';
+import { findOtherNodes } from './manifests/other-nodes.ts';
 import { readClosest, type ReadFile } from './manifests/read-files.ts';
 import { proposeManifestLine } from './manifests/advice.ts';
 import { found } from './manifests/wording.ts';
@@ -24,6 +25,8 @@ export type { FoundManifests };
 interface ManifestOptions {
   /** The drill's field `manifest`. */
   readonly setting?: string | false | undefined;
+  /** Whether production is a swarm, whose other nodes may have manifests too. */
+  readonly isSwarm?: boolean;
   /** Set if an older backup was requested. The history of drills is then neither read nor changed. */
   readonly at?: string | undefined;
   /** Set to also report a manifest that an earlier drill or the previous backup had. */
@@ -45,7 +48,7 @@ export const findManifests = async (
       }));
 
 async function search(stored: readonly RestoredItem[], options: ManifestOptions): Promise<FoundManifests> {
-  const { setting, at, history } = options;
+  const { setting, at, history, isSwarm } = options;
   const memory = await openMemory(options);
   if (setting === false) return memory.save([]).then(() => NONE);
   const read = async (areas: readonly Area[], time: number): Promise<ReadFile[]> =>
@@ -60,10 +63,9 @@ async function search(stored: readonly RestoredItem[], options: ManifestOptions)
   const newest = Math.max(...stored.map(({ item }) => Number(item.changedAt)));
   // The newest file of an undated copy only says when production last changed.
   const isUndated = at === undefined && stored.every(({ item }) => item.datedBy === NEWEST_FILE);
-  const files = await read(
-    setting === undefined ? areas : await withSameNight(areas, stored),
-    isUndated ? Date.now() : newest,
-  );
+  const time = isUndated ? Date.now() : newest;
+  const files = await read(setting === undefined ? areas : await withSameNight(areas, stored), time);
+  if (setting === undefined && isSwarm) files.push(...(await findOtherNodes(files, { stored, areas, time })));
   const advice = files.length === 0 && at === undefined ? await proposeManifestLine(stored) : undefined;
 
   const readPreviousNodes = async (): Promise<string[]> => {

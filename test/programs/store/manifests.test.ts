@@ -160,6 +160,30 @@ test(
   },
 );
 
+test(
+  'finds the manifests of the other nodes of the swarm, and of no other machine',
+  needs('restic'),
+  async () => {
+    await initRestic(join(base, 'store'), 'secret');
+    await put('uploads/1.jpg', 1);
+    const hosts = [
+      ['staging', 4, { swarmNodes: ['staging'] }],
+      ['manager', 3, { swarmNodes: ['manager', 'worker'] }],
+      ['worker', 2, {}],
+    ] as const;
+    for (const [node, hours, header] of hosts) {
+      await record(MANIFEST, hours, { node, ...header });
+      await restic(1, '--host', node, live('dumps'), ...(node === 'worker' ? [live('uploads')] : []));
+    }
+    const from = { ...RESTIC, host: 'worker' };
+    expect((await find(from, live('uploads'))).ages).toEqual([2]);
+    expect(await find(from, live('uploads'), { isSwarm: true })).toMatchObject({
+      ages: [2, 3],
+      problems: '',
+    });
+  },
+);
+
 describe('beside dated dumps', () => {
   const drill = (options = {}) => find(DIRECTORY, '/dumps/*.gz', options);
   beforeEach(async () => {

@@ -64,12 +64,13 @@ const merge = (areas: readonly Area[]): Area[] =>
 export async function withSameNight(
   areas: readonly Area[],
   stored: readonly RestoredItem[],
+  { isOfAnyHost = false } = {},
 ): Promise<Area[]> {
   const time = Math.max(...areas.map(({ takenAt }) => takenAt));
   const distance = ({ takenAt }: Area['point']): number => Math.abs(Number(takenAt) - time);
   const others: Area[] = [];
   for (const { store, target } of stored) {
-    const host = target.from.host?.toLowerCase();
+    const host = isOfAnyHost ? undefined : target.from.host?.toLowerCase();
     const points = datePoints(await store.points(), new Date())
       .points.filter((one) => !one.isSlow && distance(one) <= MAX_GAP)
       .filter((one) => host === undefined || one.host?.toLowerCase() === host)

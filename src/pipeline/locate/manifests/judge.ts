@@ -73,3 +73,9 @@ export function judgeManifests(
     nodes: [...[...usable, ...stale].map(({ manifest }) => manifest.node), ...absent].sort(),
   };
 }
+
+/** Returns the nodes that a manager's manifest lists, and that have none of their own. */
+export const findUnrecordedNodes = (manifests: readonly Pick<Manifest, 'node' | 'swarmNodes'>[]): string[] =>
+  [...new Set(manifests.flatMap(({ swarmNodes = [] }) => swarmNodes))].filter(
+    (member) => !manifests.some(({ node }) => node === member),
+  );

@@ -52,6 +52,12 @@ export async function listByName(area: Area): Promise<Candidate[]> {
   return files.map((file) => ({ ...area, file }));
 }
 
+/** Lists only the snapshot's own paths and these directories: a repository may have large snapshots of many other machines. */
+export async function listInOther(area: Area, directories: readonly string[]): Promise<Candidate[]> {
+  const files = await listNear(area, new Set([...(area.point.paths ?? []), DOCUMENTED, ...directories]));
+  return files.map((file) => ({ ...area, file }));
+}
+
 async function listNear({ point, restored }: Area, near: ReadonlySet<string>): Promise<StoredFile[]> {
   const list = async (wanted: readonly string[]): Promise<StoredFile[]> => {
     // A restored directory may have a million entries, and is already listed.

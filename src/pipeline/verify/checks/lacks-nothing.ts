@@ -5,23 +5,21 @@ import type { Check, Observation } from '../../../model/check.ts';
 import { type Finding, joinMessages, withAdvice } from '../../../model/finding.ts';
 import { observed, unproven } from '../../../model/observation.ts';
 import { asInProduction } from '../application/excuse.ts';
-import { nameOf } from '../../../project/compose/names.ts';
 import { homeOf, servicesOf } from '../../deploy/session.ts';
 import type { FilesTarget, Target } from '../../../project/drill-file/targets.ts';
 import { findEmptyParts } from '../../locate/origins/came-back-empty.ts';
 import { adviseOnEmpty, found as foundInOrigins } from '../../locate/origins/wording.ts';
-import { isPerTask } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { type Tops, topsOf } from '../../locate/top-folders.ts';
 import { found as foundInBackup } from '../../locate/wording/unused.ts';
 import { isAsInProduction } from './matches-production.ts';
+import { replicasHaveData } from './replicas.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 import {
   ALL_IS_USED,
   found,
   LINKS_DO_NOT_PROVE,
   nameLinksCheck,
-  nameReplicasCheck,
   NOTHING_IS_EMPTY,
 } from './wording/lacks-nothing.ts';
 
@@ -30,7 +28,7 @@ export const lacksNothing = (restored: RestoredStacks, context?: CheckContext): 
   ...nothingIsEmpty(restored, context),
   ...linksLeadToData(restored),
   ...allIsUsed(restored),
-  ...replicasHaveData(restored),
+  ...(context ? replicasHaveData(restored, context) : []),
 ];
 
 const unprovenCheck = (
@@ -147,25 +145,3 @@ function allIsUsed({ found: { unused = [] } }: RestoredStacks): Check[] {
 }
 
 const SHOWN_UNUSED = 10;
-
-/** No drill can do better with one copy in the backup, so that this decides no verdict. */
-const replicasHaveData = ({ session, targets }: RestoredStacks): Check[] =>
-  session.stacks.flatMap((stack) =>
-    stack.volumes.flatMap((volume) => {
-      const isRestored = targets.some((one) => one.kind === 'files' && one.source === volume.fullName);
-      const isLocal = (volume.driver ?? 'local') === 'local' && volume.driverOptions['type'] === undefined;
-      const service = stack.services.find(
-        ({ fullName, mode, replicas, mounts }) =>
-          !session.leftOut.has(fullName) &&
-          mounts.some(({ source, readOnly }) => source === volume.name && !readOnly) &&
-          (mode === 'global' || (replicas > 1 && isPerTask(String(volume.fields['name'])))),
-      );
-      if (!isRestored || !isLocal || !service) return [];
-      const tasks = service.mode === 'global' ? undefined : service.replicas;
-      const subject = nameOf(volume, session.stacks);
-      return unprovenCheck(
-        { kind: 'replicas-have-data', subject, name: nameReplicasCheck(subject), required: false },
-        found('replica-volumes-not-restored', { subject: service.name, tasks }),
-      );
-    }),
-  );

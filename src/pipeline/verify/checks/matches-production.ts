@@ -14,9 +14,10 @@ import { isWithin } from '../../../project/mounts/project.ts';
 import { type ComparedMount, compareMount } from '../production/compare-mount.ts';
 import { type DatabasePair, pairDatabases } from '../production/databases.ts';
 import { judgeDatabases } from '../production/judge-databases.ts';
+import { judgeManifests } from '../production/judge-manifests.ts';
 import { judgeMounts } from '../production/judge-mount.ts';
 import { type MatchedMount, matchMounts } from '../production/mounts.ts';
-import { judgeProjects, matchProjects } from '../production/projects.ts';
+import { matchProjects } from '../production/projects.ts';
 import { DATABASES_CHECK } from '../production/wording/databases.ts';
 import { MOUNT_DOES_NOT_PROVE, nameOfMountCheck } from '../production/wording/files.ts';
 import { joinProblems, MANIFEST_CHECK, PROVEN_BY_MANIFEST } from '../production/wording/manifests.ts';
@@ -67,6 +68,11 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
     const past = await readPast(`/production/${subject}`, remembering(restored, context));
     return past.conclude(judge(past));
   };
+  // A failed manifest is no fault of a real restore.
+  const forRunner = (past: Past): Past =>
+    context.isRealRestore
+      ? { ...past, settle: (one) => past.settle(one.is === 'doubt' ? { ...one, is: 'remark' } : one) }
+      : past;
   const ofManifest: Check = {
     ...COMMON,
     subject: 'manifest',
@@ -74,7 +80,7 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
     observe: async () =>
       problems.length > 0
         ? unproven(problems, { detail: joinProblems(problems) })
-        : observe('manifest', (past) => judgeProjects(manifests, asked.stacks, past)),
+        : observe('manifest', (past) => judgeManifests(manifests, restored, forRunner(past), context)),
   };
   const ofMounts = [...groupBy(mounts, ({ name }) => name)].map(([name, copies]): Check => ({
     ...COMMON,
@@ -94,7 +100,7 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
       const history =
         reports === undefined ? {} : await readContents(contentsFile(reports, toDrillFile(drillFile).name));
       const pairs = await databases();
-      return observe('databases', (past) => judgeDatabases(pairs, history, past));
+      return observe('databases', (past) => judgeDatabases(pairs, history, forRunner(past)));
     },
   };
   const projects = matchProjects(manifests, asked.stacks);

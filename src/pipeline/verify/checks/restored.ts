@@ -73,6 +73,10 @@ export interface CheckContext {
   readonly mayDestroy?: boolean | undefined;
   /** Whether advice has to use the syntax of a TypeScript drill. Default false. */
   readonly isTypeScript?: boolean | undefined;
+  /** Whether the drill has only dumps, and no compose file. Default false. */
+  readonly isDumpAlone?: boolean | undefined;
+  /** Whether `swarm-drill restore` runs the checks. Default false. */
+  readonly isRealRestore?: boolean | undefined;
   /** Returns other stacks to empty instead. */
   readonly spare?: (() => Promise<RestoredStacks>) | undefined;
 }

@@ -14,11 +14,16 @@ export function selectChecks(restored: RestoredStacks, { runner, stages, ...cont
   const rows = CHECKS.filter(
     (row) => exemptionOf(row, runner) === undefined && (stages?.includes(row.stage) ?? true),
   );
+  const ofRunner: CheckContext = {
+    ...context,
+    isTypeScript: runner === 'typescript',
+    isDumpAlone: runner === 'dump',
+    isRealRestore: runner === 'restore',
+  };
   const made = new Map<MakeChecks, readonly Check[]>();
   return rows.flatMap((row) => {
     const make = ((runner === 'restore' || runner === 'job') && row.readOnly) || row.make;
-    const checks =
-      made.get(make) ?? make(restored, { ...context, isTypeScript: runner === 'typescript' }).map(requireRow);
+    const checks = made.get(make) ?? make(restored, ofRunner).map(requireRow);
     made.set(make, checks);
     const advice = runner === 'typescript' && row.inTypeScript;
     return checks

@@ -38,6 +38,8 @@ export interface DatabasePair {
   readonly sqlite?: { readonly mount: string; readonly path: string };
   /** Why it cannot be compared. */
   readonly unknown?: Finding;
+  /** Set if the reason is a failure of `swarm-drill manifest`. */
+  readonly hasFailed?: true;
 }
 
 export const emptyPair = (name: string): DatabasePair => ({
@@ -49,7 +51,13 @@ export const emptyPair = (name: string): DatabasePair => ({
 
 export const uncountedInProduction = (name: string, reason: string): DatabasePair => ({
   ...emptyPair(name),
-  unknown: found('database-not-counted-in-production', { subject: name, reason }),
+  // Without that option, the command does not try to count such a database.
+  ...(reason.includes('--count-untested')
+    ? { unknown: found('database-not-counted-in-production', { subject: name, reason }) }
+    : {
+        unknown: found('production-database-not-fully-counted', { subject: name, reason }),
+        hasFailed: true,
+      }),
 });
 
 export const uncountedAfterRestore = (name: string, reason: string): DatabasePair => ({

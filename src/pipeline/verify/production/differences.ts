@@ -6,6 +6,7 @@ export interface Difference {
    * - `directory`, `key`, `kind`: a whole directory is missing, a secret file, or every file of a kind.
    * - `symlink`, `type`: symlinks are missing, or the backup has a file or directory in their place.
    * - `some`: files are missing, while others like them are there.
+   * - `most`: over half of a directory is missing, although production may have deleted it after the manifest.
    * - `outdated`: the backup has an earlier state of the file, or of its directory.
    * - `size`, `hash`: the file differs although it has production's time.
    * - `smaller`, `emptied`: it has a later time, and has lost some or all of its contents.
@@ -19,6 +20,7 @@ export interface Difference {
     | 'symlink'
     | 'type'
     | 'some'
+    | 'most'
     | 'outdated'
     | 'size'
     | 'hash'

@@ -6,13 +6,14 @@ import type { Change, Contents } from '../../../model/contents.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { DatabasePair } from './databases.ts';
-import { describeComparedCounts, found } from './wording/databases.ts';
+import { judgeFailures } from './failures.ts';
+import { describeComparedCounts, found, WITHOUT_COUNT } from './wording/databases.ts';
 
 /** @param history shows how fast each table changes */
 export function judgeDatabases(
   pairs: readonly DatabasePair[],
   history: Remembered,
-  { settle }: Pick<Past, 'settle'>,
+  { usual = {}, settle }: Pick<Past, 'settle'> & Partial<Pick<Past, 'usual'>>,
 ): Judged {
   const unknown = pairs.flatMap((pair) => pair.unknown ?? []);
   const tables = pairs.flatMap(({ production, restored }) =>
@@ -21,18 +22,28 @@ export function judgeDatabases(
   const estimated = tables.filter((one) => one?.isEstimate ?? one?.isUnknown).length;
   const findings = pairs.flatMap((pair) => findMissing(pair, history[pair.name] ?? [])).map(settle);
   const compared = pairs.reduce((sum, pair) => sum + countCompared(pair), 0);
+  const failures = judgeFailures(pairs.flatMap(listFailures), { usual, settle });
+  const remarks = pairs.flatMap((pair) => (pair.hasFailed ? [] : (pair.unknown ?? [])));
   return {
+    ...failures,
     findings: [
       ...findings,
-      ...unknown.map((one): Finding => ({ ...one, thing: '', is: 'remark', number: 0 })),
+      ...failures.findings,
+      ...remarks.map((one): Finding => ({ ...one, thing: '', is: 'remark', number: 0 })),
     ],
-    usual: {},
     compared,
     ...(compared === 0
       ? notCheckedFor([unknown[0] ?? found('no-restored-table-in-manifest')])
       : { detail: describeComparedCounts(compared, estimated) }),
     excluded: unknown.map(({ text }) => ({ what: text, count: 1 })),
   };
+}
+
+function listFailures({ name, production, unknown, hasFailed }: DatabasePair): Worded[] {
+  if (unknown) return hasFailed ? [unknown] : [];
+  return Object.values(production.tables ?? {}).some(({ isUnknown }) => isUnknown)
+    ? [found('production-database-not-fully-counted', { subject: name, reason: WITHOUT_COUNT })]
+    : [];
 }
 
 const isUncounted = ({ restored, unknown }: DatabasePair): boolean => !restored && unknown !== undefined;

@@ -82,11 +82,7 @@ function listRemarks(mount: ComparedMount, assumed: readonly Assumed[]): Worded[
     ['owners-differ-from-production', access.harmless],
     ['symlinks-not-compared', unstoredSymlinks],
   ] as const;
-  const reason = mount.mount.unknown;
-  return [
-    ...counts.flatMap(([code, files]) => (files > 0 ? found(code, { subject, files }) : [])),
-    ...(reason === undefined ? [] : [found('production-mount-not-fully-listed', { subject, reason })]),
-  ];
+  return counts.flatMap(([code, files]) => (files > 0 ? found(code, { subject, files }) : []));
 }
 
 /** First those of an earlier manifest, then one of each group, the largest first, then a second one of each. */
@@ -120,7 +116,7 @@ function identify({ cause, id, pattern, files }: Difference, mount: string): Omi
   const hasPublicName = (cause === 'directory' || cause === 'key') && !pattern.includes('/');
   return {
     thing: hasPublicName ? inMount(mount, pattern) : `${mount}@${sha256(id).slice(0, 8)}`,
-    is: cause === 'maybe-zeros' ? 'doubt' : 'fault',
+    is: cause === 'maybe-zeros' || cause === 'most' ? 'doubt' : 'fault',
     number: Math.max(1, files),
     coveredBy: EXCLUSIONS.includes(cause) ? 1 : files / 2,
   };
@@ -132,7 +128,8 @@ function toFinding(difference: Difference, mount: ComparedMount): Finding {
   const { cause, pattern } = difference;
   const path = pattern.replace(/(?:(?:^|\/)\*)+$/, '');
   const isZeroedSecret = (cause === 'zeros' || cause === 'maybe-zeros') && isSecretFile(path);
-  const isOneOfMany = path === pattern && !['directory', 'key', 'kind'].includes(cause) && !isZeroedSecret;
+  const isOneOfMany =
+    path === pattern && !['directory', 'most', 'key', 'kind'].includes(cause) && !isZeroedSecret;
   const isPrivate = isOneOfMany && /^[^/]+$/.test(path) && !CONFIGURATION.test(path);
   const shown = isPrivate ? '…' : path.replace(/\/.*/s, '/…');
   const finding = describe(difference, inMount(mount.name, shown), mount);
@@ -143,6 +140,7 @@ function toFinding(difference: Difference, mount: ComparedMount): Finding {
 const CODES = {
   kind: 'production-files-missing',
   some: 'production-files-missing',
+  most: 'production-directory-mostly-missing',
   outdated: 'files-older-than-production',
   size: 'file-size-differs-from-production',
   hash: 'file-hash-differs-from-production',

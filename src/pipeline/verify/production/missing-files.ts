@@ -2,7 +2,9 @@
 //
 // Deleting a file changes the time of its directory, and excluding it from a backup does not. In a directory that has changed, three rules
 // apply in turn, each to the files that the rules before it have left: age, replacement, and an allowance for single deletions.
+// They are guesses, so they never excuse over half of a directory.
 import { posix } from 'node:path';
+import { FEW as FLOOR } from '../trends/series.ts';
 import { type FileEntry, SYMLINK } from './manifest/format.ts';
 import { isSecretFile } from './manifest/secret-files.ts';
 import { type Assumed, Suspects } from './assumed.ts';
@@ -41,7 +43,11 @@ interface Group {
   /** How many files of its family the backup has. */
   readonly left: number;
   newest: number;
+  /** Its files by their own directory, which may be gone. */
+  readonly parents: Map<string, Amount>;
 }
+
+type Amount = Pick<Difference, 'files' | 'bytes'>;
 
 const HOUR = 3600;
 /** A file that has not changed for so long is not in use like a log or a marker. */
@@ -88,9 +94,36 @@ export async function sortMissing(listings: Listings, differences: Differences):
     if (group.age === 'later') changed += difference.files;
     else differences.add(isOutdated ? { ...difference, cause: 'outdated', id: 'outdated' } : difference);
   }
+  for (const one of findMostlyMissing(deleted, listings)) differences.add(one);
   // A log or a database that the job excludes has a new time in every manifest.
   const assumed = [...deleted].map(({ suspects, left }) => suspects.assume({ isByName: left === 0 }));
   return { assumed, changed };
+}
+
+/** Returns the topmost directories that lack over half of their files. */
+function findMostlyMissing(deleted: Iterable<Group>, { restored, index }: Listings): Difference[] {
+  const missing = new Map<string, Amount>();
+  for (const { parents } of deleted)
+    for (const [parent, amount] of parents)
+      for (const directory of upwardsFrom(parent)) addAmount(missing, directory, amount);
+  const large = [...missing].filter(([, { files }]) => files > FLOOR);
+  const left = new Map(large.map(([directory]) => [directory, 0]));
+  for (const [path, bytes] of large.length > 0 ? restored : [])
+    if (bytes !== null && index.isClaimed(path))
+      for (const directory of upwardsFrom(parentOf(path)))
+        if (left.has(directory)) left.set(directory, (left.get(directory) ?? 0) + 1);
+  const most = new Map(large.filter(([directory, { files }]) => files > (left.get(directory) ?? 0)));
+  return [...most]
+    .filter(([directory]) => !upwardsFrom(directory).some((one) => one !== directory && most.has(one)))
+    .map(([pattern, amount]) => ({ cause: 'most', id: `most ${pattern.split('/')[0]}`, pattern, ...amount }));
+}
+
+const upwardsFrom = (directory: string): string[] =>
+  directory === '' ? [''] : [directory, ...upwardsFrom(parentOf(directory))];
+
+function addAmount(sums: Map<string, Amount>, name: string, { files, bytes }: Amount): void {
+  const sum = sums.get(name);
+  sums.set(name, { files: files + (sum?.files ?? 0), bytes: bytes + (sum?.bytes ?? 0) });
 }
 
 /** A secret is never assumed to be deleted. Nor is the last of its family, unless it is temporary, or a recent marker without contents. */
@@ -237,6 +270,7 @@ function addToGroup(groups: Map<string, Group>, file: FileEntry, listings: Listi
   if (group) {
     group.suspects.add(file, difference);
     group.newest = Math.max(group.newest, mtime);
+    addAmount(group.parents, parentOf(path), difference);
   } else {
     const left = index.families.get(family) ?? 0;
     groups.set(key, {
@@ -246,6 +280,7 @@ function addToGroup(groups: Map<string, Group>, file: FileEntry, listings: Listi
       age,
       left,
       newest: mtime,
+      parents: new Map([[parentOf(path), difference]]),
     });
   }
 }

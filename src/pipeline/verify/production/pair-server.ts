@@ -80,13 +80,19 @@ export function pairServer(
     : absent
         .filter(({ tables }) => tables.some(({ rows }) => rows !== 0))
         .map((one) => ({ name: one.name || name, tables: one.tables.length, rows: sumRows(one.tables) }));
-  const unreadable = absent.flatMap((one) =>
-    one.unknown === undefined ? [] : uncountedInProduction(`${name}/${one.name}`, one.unknown),
+  const unreadable = record.databases.flatMap((one) =>
+    one.unknown === undefined || isExcluded(one.name)
+      ? []
+      : uncountedInProduction(`${name}/${one.name}`, one.unknown),
   );
   return [
     ...(sources.length + missingDatabases.length > 0 ? [{ ...first, missingDatabases }] : []),
     ...others,
     ...unreadable,
+    // An account that is not root has counted all that the service can use.
+    ...(record.unknown === undefined || record.unknown.includes('is not root')
+      ? []
+      : [uncountedInProduction(name, record.unknown)]),
   ];
 }
 

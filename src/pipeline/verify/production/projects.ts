@@ -1,9 +1,7 @@
 // Finds this drill's projects among those of production.
 import type { Manifest, ServiceRecord } from './manifest/format.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
-import { type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
-import { describeWritten, found } from './wording/manifests.ts';
 
 /**
  * Returns the drill's stacks by their names in production. Compose names a project after its directory, which differs between checkouts.
@@ -42,31 +40,3 @@ function runsStack(running: readonly ServiceRecord[], { services }: StackFacts):
 }
 
 const withoutTag = (image: string): string => image.replace(/[:@][^/]*$/, '');
-
-/** A project that the manifests had before, and now lack, leaves the drill inconclusive. */
-export function judgeProjects(
-  manifests: readonly Manifest[],
-  stacks: readonly StackFacts[],
-  { usual, settle }: Pick<Past, 'usual' | 'settle'>,
-): Judged {
-  const matched = [...matchProjects(manifests, stacks).values()].map(({ name }) => name);
-  const findings = stacks
-    .filter(({ name }) => !matched.includes(name))
-    .map(({ name }) =>
-      settle({
-        ...found('project-not-in-manifest', { project: name }),
-        thing: name,
-        is: Object.hasOwn(usual, name) ? 'doubt' : 'remark',
-        number: 1,
-      }),
-    );
-  return {
-    findings,
-    usual: { ...usual, ...Object.fromEntries(matched.map((name) => [name, 'found'])) },
-    sound: matched,
-    compared: matched.length,
-    ...(matched.length > 0
-      ? { detail: describeWritten(manifests) }
-      : notCheckedFor([found('manifest-of-other-projects')])),
-  };
-}

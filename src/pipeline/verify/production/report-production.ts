@@ -6,11 +6,11 @@ import { reportFact } from '../../../support/trace.ts';
 import { listOfService, serviceOf } from '../../../lab/swarm/service/containers.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { FoundManifests } from '../../locate/find-manifests.ts';
+import { findUnrecordedNodes } from '../../locate/manifests/judge.ts';
 import { findOtherImages } from './images.ts';
 
 export async function reportProduction(session: Session, { usable, advice }: FoundManifests): Promise<void> {
-  const members = new Set(usable.flatMap(({ manifest }) => manifest.swarmNodes ?? []));
-  for (const { manifest } of usable) members.delete(manifest.node);
+  const nodesWithoutManifest = findUnrecordedNodes(usable.map(({ manifest }) => manifest));
   const fact: ProductionFact = {
     manifests: usable.map(({ manifest, path }) => ({
       node: manifest.node,
@@ -24,7 +24,7 @@ export async function reportProduction(session: Session, { usable, advice }: Fou
             session,
             usable.map(({ manifest }) => manifest),
           ),
-    ...(members.size > 0 && { nodesWithoutManifest: [...members] }),
+    ...(nodesWithoutManifest.length > 0 && { nodesWithoutManifest }),
     ...(advice && { advice }),
   };
   reportFact({ event: 'production', ...fact });

@@ -11,7 +11,8 @@ export const found = defineFindings({
   // A global service has no number of tasks.
   'replica-volumes-not-restored': ({ subject, tasks }: { subject: string; tasks?: number | undefined }) => ({
     text: `${subject} has a separate volume for ${tasks === undefined ? 'each node' : `each of its ${tasks} tasks`}, but the drill restored only one of them`,
-    advice: 'If the volumes differ in production, back up each of them',
+    advice:
+      'Record a manifest on each node with `swarm-drill manifest`, so that the drill can compare every volume with the restored one. If one volume is enough to restore the service, run the suggested `accept` command',
   }),
 });
 
@@ -22,5 +23,8 @@ export const ALL_IS_USED = 'everything in the backup is restored';
 export const nameLinksCheck = (name: string): string => `${name}: its symlinks point to restored data`;
 
 export const LINKS_DO_NOT_PROVE = 'that symlinks below its top level resolve';
+
+export const ALL_COPIES_MATCH =
+  "the restored volume has the files of each node, according to the nodes' manifests";
 
 export const nameReplicasCheck = (volume: string): string => `${volume}: each replica has its data`;

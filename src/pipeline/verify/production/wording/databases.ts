@@ -1,6 +1,7 @@
 // The words of the check that compares databases with production's manifest. Those about single tables are in trends/wording/.
 import { defineFindings } from '../../../../model/finding.ts';
 import { count } from '../../../../support/count.ts';
+import { FIX_MANIFEST } from './manifests.ts';
 
 interface Uncounted {
   readonly subject: string;
@@ -14,6 +15,10 @@ export const found = defineFindings({
     `the data of ${subject} is missing: production had it, and the drill does not restore it`,
   'database-not-counted-in-production': ({ subject, reason }: Uncounted) =>
     `${subject} is not fully compared with production: not counted in production: ${reason}`,
+  'production-database-not-fully-counted': ({ subject, reason }: Uncounted) => ({
+    text: `the manifest failed to count all of ${subject}: ${reason}`,
+    advice: FIX_MANIFEST,
+  }),
   'database-not-counted-after-restore': ({ subject, reason }: Uncounted) =>
     `${subject} is not fully compared with production: not counted after the restore: ${reason}`,
   'no-restored-table-in-manifest': () => 'the manifest has no table that this drill restores',
@@ -25,6 +30,8 @@ export const UNCOUNTED = {
   outOfTime: 'other files have used up the time budget',
   inconclusive: 'the file kept changing, or counting timed out',
 } as const;
+
+export const WITHOUT_COUNT = 'some tables have neither a row count nor an estimate';
 
 export const DATABASES_CHECK = {
   name: 'no database, table or row is missing compared with production',

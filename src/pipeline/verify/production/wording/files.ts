@@ -102,6 +102,12 @@ export const found = defineFindings({
     advice:
       'Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command',
   }),
+  'production-directory-mostly-missing': (one: Files) => ({
+    text: `${filesAre(one)} missing, which is over half of what production had there`,
+    cause: 'production deleted or replaced them between the manifest and the backup',
+    advice:
+      'Look at the directory in production. If it still has the files, fix the backup job. If they were deleted on purpose, run the suggested `accept` command',
+  }),
   'files-assumed-deleted': ({ subject, files }: InMount) =>
     `${subject}: ${count(files, 'missing file is', 'missing files are')} assumed to have been deleted between the manifest and the backup; the next manifest decides`,
   'files-assumed-edited': ({ subject, files }: InMount) =>
@@ -112,8 +118,6 @@ export const found = defineFindings({
     `${subject}: ${count(files, 'file or directory has', 'files and directories have')} another owner or mode than in production; production's owner has lost no access`,
   'symlinks-not-compared': ({ subject, files }: InMount) =>
     `${subject}: ${count(files, 'symlink is', 'symlinks are')} not compared with production: a restore from a bucket or another remote directory has no symlinks`,
-  'production-mount-not-fully-listed': ({ subject, reason }: { subject: string; reason: string }) =>
-    `${subject} is not fully compared with production: ${reason}`,
   'production-mount-not-listed': ({ reason }: { reason: string }) => reason,
   'production-mount-empty': () => 'production had no file in it',
 });

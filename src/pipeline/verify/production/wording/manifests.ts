@@ -5,10 +5,27 @@ import { formatDate } from '../../../../sources/wording.ts';
 import { count } from '../../../../support/count.ts';
 import type { Manifest } from '../manifest/format.ts';
 
+export const FIX_MANIFEST =
+  'Run `swarm-drill manifest --strict` in production, and fix what it warns of. After a timeout, raise its `--timeout` or `--count-timeout`';
+
 export const found = defineFindings({
   'project-not-in-manifest': ({ project }: { project: string }) => ({
     text: `the manifest has no project ${project}`,
-    advice: "Write the manifest while the containers exist, and use production's project name in the drill",
+    advice:
+      "Write the manifest while the containers exist, and use production's project name in `swarm-drill manifest` and in the drill. If the manifest is meant for other projects, set `manifest: false` in the drill file",
+  }),
+  'service-not-in-manifest': ({ subject, services }: { subject: string; services: readonly string[] }) => ({
+    text: `${subject} is not compared with production: the manifest found no container of ${services.join(', ')}`,
+    advice: 'Run `swarm-drill manifest` on the node of the service, before the backup job stops it',
+  }),
+  'swarm-node-without-manifest': ({ subject }: { subject: string }) => ({
+    text: `the backup has no manifest of the swarm node ${subject}, so data on that node may be missing`,
+    advice:
+      'Run `swarm-drill manifest` on that node too, and back up its file. If the backup already has it, set `manifest` in the drill file to a pattern that matches the files of all nodes. If the node has no data of this application, run the suggested `accept` command',
+  }),
+  'production-mount-not-fully-listed': ({ subject, reason }: { subject: string; reason: string }) => ({
+    text: `the manifest failed to record all of ${subject}: ${reason}`,
+    advice: FIX_MANIFEST,
   }),
   'manifest-of-other-projects': () => 'the manifest has none of them',
 });

@@ -156,7 +156,7 @@ describe('between the manifest and the backup', () => {
     ],
     [
       'blocks are compacted',
-      tree([...BLOCKS.slice(9), ['01C0/chunks/000001', 6000, LATER]]),
+      tree([...BLOCKS.slice(5), ['01C0/chunks/000001', 6000, LATER]]),
       { had: BLOCKS },
     ],
     ['the service stops', tree(FILES, ''), { had: [...FILES, ['server.pid', 2, NOW - 9 * DAY]] }],
@@ -166,7 +166,7 @@ describe('between the manifest and the backup', () => {
       {
         had: [
           ...FILES,
-          ...series(20, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]),
+          ...series(5, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]),
         ],
       },
     ],
@@ -177,7 +177,32 @@ describe('between the manifest and the backup', () => {
       { had: [...FILES, ['new/a.pdf', 9, NOW - 600]], copiedAt: NOW - 7200 },
     ],
   ])('%s: no loss', async (_, restored, night) => {
-    expect((await judge(restored, night)).faults).toEqual([]);
+    expect((await judge(restored, night)).findings.filter(({ is }) => is !== 'remark')).toEqual([]);
+  });
+
+  const SPOOL = series(20, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]);
+  const SEGMENTS = series(40, (index) => `store/${index}.seg`);
+  const ALBUMS = [
+    ...series(200, (index) => `albums/all/${index}.jpg`),
+    ...series(20, (index) => `albums/ann/${index}.jpg`),
+  ];
+  test.each<[string, FileEntry[], FileEntry[], object]>([
+    ['they were new', [...FILES, ...SPOOL], tree(FILES, 'spool'), { path: 'data/spool', files: 20 }],
+    [
+      'a new file may replace them',
+      [...FILES, ...SEGMENTS],
+      tree([...FILES, ...SEGMENTS.slice(0, 2), ['store/new.seg', 20_000, LATER]]),
+      { path: 'data/store', files: 38 },
+    ],
+    [
+      'they were the oldest',
+      ALBUMS,
+      tree(ALBUMS.slice(0, 202), 'albums/ann'),
+      { path: 'data/albums/…', files: 18 },
+    ],
+  ])('over half of a directory is missing: inconclusive, although %s', async (_, had, restored, params) => {
+    const open = (await judge(restored, { had })).findings.filter(({ is }) => is !== 'remark');
+    expect(open).toMatchObject([{ is: 'doubt', code: 'production-directory-mostly-missing', params }]);
   });
 
   test('most files of a kind are not deleted, however scattered they are', async () => {

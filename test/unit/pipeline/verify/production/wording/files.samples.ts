@@ -37,7 +37,7 @@ export const samples: Samples<typeof found> = {
   'files-assumed-edited': [{ subject, files: 2 }],
   'owners-differ-from-production': [{ subject, files: 420 }],
   'symlinks-not-compared': [{ subject, files: 4 }],
-  'production-mount-not-fully-listed': [{ subject, reason: 'permission denied' }],
+  'production-directory-mostly-missing': [{ subject, path: `${subject}/spool`, files: 40, bytes: 52_000 }],
   'production-mount-not-listed': [{ reason: 'permission denied' }],
   'production-mount-empty': [],
 };
