@@ -226,7 +226,7 @@ describe('the newest row', () => {
     ];
     await write('bk/shop.sql', [...lines, '-- Dump completed'].join('\n'));
     expect(await ageOf()).toEqual({
-      asked: { sql: 'select max(`written`) from `posts`', 'not-older-than': '14d' },
+      asked: { sql: 'select max(`written`) from `posts`', 'not-older-than': '21d' },
       said: expect.stringMatching(
         /without --routines and --events.*--routines --triggers --events/,
       ) as string,
@@ -236,7 +236,7 @@ describe('the newest row', () => {
     expect((await ageOf()).said).toBe('');
   });
 
-  test('of an archive, whose rows are packed, is asked for by the names of columns', async () => {
+  test('of an archive, whose rows are packed, is a question', async () => {
     await compose({ db });
     const tables = ['orders', 'sessions', 'users'];
     const contents = [
@@ -247,8 +247,9 @@ describe('the newest row', () => {
       ...tables.map((name) => `\0COPY public.${name} (id, created_at) FROM stdin;\n`),
     ];
     await write('bk/shop.dump', `PGDMP${contents.join('')}`);
-    expect((await ageOf()).asked).toMatchObject({
-      sql: 'select greatest((select max(created_at) from orders), (select max(created_at) from users))',
+    expect(await ageOf()).toMatchObject({
+      asked: { sql: 'TODO-query' },
+      said: expect.stringContaining('select max(created_at) from orders, select max(created_at) from users'),
     });
   });
 });

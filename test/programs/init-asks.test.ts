@@ -9,6 +9,7 @@ import { parse } from 'yaml';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { initDrill, type InitOptions } from '../../src/commands/init/init.ts';
 import { countLinesOfDrill } from '../../src/commands/init/of-drill.ts';
+import { requireFinished } from '../../src/commands/init/unfinished.ts';
 import { commandLine } from '../../src/support/program/shell.ts';
 import { MAIN } from '../support/program.ts';
 import type { BackupDrill } from '../../src/project/drill-file/definition.ts';
@@ -182,8 +183,8 @@ describe('expectations', () => {
       ),
     });
     expect((await init()).expect).toEqual([
-      { sql: 'select count(*) from asset', 'at-least': 9 },
-      { files: './gitea/upload/**/*.jpg', 'at-least': 9 },
+      { sql: 'select count(*) from asset', 'at-least': 1 },
+      { files: './gitea/upload/**/*.jpg', 'at-least': 1 },
     ]);
   });
 
@@ -411,5 +412,44 @@ describe('counts', () => {
     expect(await validate()).toContain(
       `unproven counts of db: the counts file ${describeWithoutTables('/gitea.sql.counts')}`,
     );
+  });
+});
+
+describe('a name decides nothing', () => {
+  const volumes = [
+    './orders_cache:/var/cache/orders',
+    './audit:/srv/audit-log',
+    'customer_backups:/customers',
+  ];
+  const project = (services: object) => ({
+    'gitea/compose.yml': `services: ${JSON.stringify(services)}\nvolumes: { rows: {}, customer_backups: {} }\n`,
+    'store/gitea.sql': dumpOf(),
+  });
+
+  test('a volume that the backup lacks is a question, with the guess as a candidate', async () => {
+    await write(project({ db: DB, web: { ...WEB, volumes } }));
+    const { restore, todos } = await init();
+    const open = { empty: 'TODO-why' };
+    expect(restore).toMatchObject({ './orders_cache': open, './audit': open, customer_backups: open });
+    expect(todos).toContain('Candidates: logs (a guess from its name)');
+    await expect(requireFinished(at(DRILL))).rejects.toMatchObject({ code: 'unfinished' });
+    await write(filled(['store/kept/a.pdf']));
+    expect((await init({}, ['rebuilt at start', 'logs', '/kept'])).restore).toMatchObject({
+      './orders_cache': { empty: 'rebuilt at start' },
+      './audit': { empty: 'logs' },
+      customer_backups: { files: '/kept' },
+    });
+  });
+
+  test('a service that is only called like a backup job is a question', async () => {
+    await write({ ...project({ db: DB, 'backup-portal': WEB }), ...gitea('store/gitea') });
+    expect((await init())['leave-out']).toEqual({ 'backup-portal': 'TODO-why' });
+    expect((await init({}, ['makes backups']))['leave-out']).toEqual({ 'backup-portal': 'makes backups' });
+    const asked: string[] = [];
+    const drill = await init({
+      ask: async ({ about }) => (asked.push(about) && about.startsWith('leave-out') ? 'run' : undefined),
+    });
+    expect(drill['leave-out']).toBeUndefined();
+    expect(Object.keys(drill.restore), String(asked)).toContain('./gitea');
   });
 });

@@ -59,9 +59,9 @@ const EXPECTED = (root: string) => ({
     uploads: { files: `${root}/volumes/shop_uploads/_data` },
   },
   expect: [
-    { sql: 'select count(*) from orders', 'at-least': 220 },
+    { sql: 'select count(*) from orders', 'at-least': 25 },
     { tcp: ':8080' },
-    { files: 'uploads/**/*.jpg', 'at-least': 36 },
+    { files: 'uploads/**/*.jpg', 'at-least': 4 },
   ],
 });
 

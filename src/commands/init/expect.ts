@@ -11,7 +11,7 @@ import { matchProjects } from '../../pipeline/verify/production/projects.ts';
 import { fullPath, usersOf } from '../../project/mounts/lookup.ts';
 import { primariesOf } from '../../pipeline/locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../../pipeline/locate/search/sources.ts';
-import { DAY_MS, QUIET_DAYS } from '../../pipeline/locate/search/newest-row.ts';
+import { DAY_MS, quietDaysOf, type TimeColumn } from '../../pipeline/locate/search/newest-row.ts';
 import { isCountable, runsSql } from '../../databases/recognise.ts';
 import { isForTool } from '../../project/drill-file/load-target.ts';
 import type { RestoreEntry } from '../../project/drill-file/definition.ts';
@@ -31,7 +31,7 @@ export function proposeExpectations(
 ): Entry[] {
   // The manifest tells a deletion from a loss, and a fixed minimum can't.
   const hasManifest = matchProjects([{ services: sources.recorded ?? [] }], [stack]).size > 0;
-  const floorOf = (count: number): number => (hasManifest ? 1 : mostOf(count));
+  const floorOf = (count: number): number => (hasManifest ? 1 : minimumOf(count));
   const byTool = stack.services.flatMap((service) => {
     const entry = restored.find(({ name }) => name === service.name || name === service.fullName);
     return entry && isForTool(entry.value as RestoreEntry) && isCountable(service)
@@ -66,11 +66,13 @@ export function proposeExpectations(
   const named = new Set(dumps.flatMap(({ dump }) => dump?.tables ?? []).flatMap(filesOf));
   const files = (hasManifest ? [] : folders).flatMap(({ name, paths }): Entry[] => {
     const found = findMissedFiles(paths, named);
-    return found ? [{ value: { files: `${name}/${found.pattern}`, 'at-least': mostOf(found.count) } }] : [];
+    return found
+      ? [{ value: { files: `${name}/${found.pattern}`, 'at-least': minimumOf(found.count) } }]
+      : [];
   });
   const ports = new Map(stack.services.flatMap(portOf));
   const asked = rows.length + counts.length + keys.length === 0 ? askForFiles(stack, restored) : [];
-  const ages = dumps.flatMap(askForAge);
+  const ages = dumps.flatMap((one) => askForAge(one, choices));
   return [...rows, ...ages, ...counts, ...keys, ...asked, ...ports.values(), ...files];
 }
 
@@ -117,22 +119,31 @@ function askForRows(
 }
 
 /** The date of a dump says nothing about its rows: it may be of a replica that has stopped. */
-function askForAge(loaded: Loaded): Entry[] {
+function askForAge(loaded: Loaded, choices: Choices): Entry[] {
   const { times = [] } = loaded.dump ?? {};
   const [first] = times;
   if (!first) return [];
-  const each = times.slice(0, ASKED_TABLES).map(({ table, column }) => `select max(${column}) from ${table}`);
-  const sql = each.length === 1 ? each[0] : `select greatest(${each.map((one) => `(${one})`).join(', ')})`;
-  const { database, lastDay, pause } = first;
-  const days = lastDay === undefined ? 2 * QUIET_DAYS : Math.max(QUIET_DAYS, 2 * pause);
-  const age = Math.floor(Date.now() / DAY_MS) - (lastDay ?? Infinity);
-  const value = { sql, ...whereToAsk(loaded, database), 'not-older-than': `${days}d` };
-  const todo = `its newest row is ${age} days old: is this a dump from a stopped replica? If nobody has written since, remove this line`;
-  return [{ value, ...(age > days && { todo }) }];
+  const queryOf = ({ table, column }: TimeColumn): string => `select max(${column}) from ${table}`;
+  const entry = (sql: string, days: number) => ({
+    value: { sql, ...whereToAsk(loaded, first.database), 'not-older-than': `${days}d` },
+  });
+  const { written } = first;
+  if (written) {
+    const [days, age] = [quietDaysOf(written), Math.floor(Date.now() / DAY_MS) - written.lastDay];
+    const todo = `its newest row is ${age} days old: is this a dump from a stopped replica? If nobody has written since, remove this line`;
+    return [{ ...entry(queryOf(first), days), ...(age > days && { todo }) }];
+  }
+  // The rows of an archive are packed, and the name of a column does not show whether anybody writes to it.
+  const { value, todo } = choices.choose(
+    {
+      about: `expect.not-older-than in ${loaded.server.name}`,
+      what: 'the newest time in a table that gets rows every week, to notice a dump of a stopped replica',
+      placeholder: 'TODO-query',
+    },
+    { fitting: [], others: times.map((one) => ({ value: queryOf(one) })) },
+  );
+  return [{ ...entry(value, 8), todo }];
 }
-
-/** Of a dump whose rows were not read: the busiest one is probably among them. */
-const ASKED_TABLES = 8;
 
 /** Files are where the restore puts them, and a port answers without any data: only a service shows that it can use what came back. */
 function askForFiles(stack: StackFacts, restored: readonly Entry[]): Entry[] {
@@ -158,11 +169,11 @@ const isLoaded = (server: ServiceFacts, restored: readonly Entry[], stack: Stack
       : name === server.name && !('empty' in (value as object)),
   );
 
-/** Nine tenths, in round numbers: a shop may lose some from one day to the next. */
-function mostOf(count: number): number {
-  const most = Math.floor(count * 0.9);
-  const unit = 10 ** Math.max(0, String(most).length - 2);
-  return Math.max(1, Math.floor(most / unit) * unit);
+/** A tenth, in round numbers: more than an application creates by itself, and less than deletions leave. Other checks find smaller losses. */
+function minimumOf(count: number): number {
+  const tenth = Math.floor(count / 10);
+  const unit = 10 ** Math.max(0, String(tenth).length - 2);
+  return Math.max(1, Math.floor(tenth / unit) * unit);
 }
 
 /** Which page answers with which status, no compose file says. */

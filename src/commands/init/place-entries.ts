@@ -15,27 +15,48 @@ import type { Choices, Topic } from './choices.ts';
 import { chooseBackup } from './tool-entries.ts';
 import { isTar } from '../../support/file-extensions.ts';
 
-/** What the backup has is restored. Else words in the path may suggest an entry, which its reason shows. */
+/** What the backup has is restored. Anything else is a question, for which words in the path may suggest an answer. */
 export function proposePlace(one: PlaceWithoutEntry, sources: Sources, choices: Choices): Entry {
   const { place, isCommitted } = one;
   // A variable may have the whole path.
   const name = nameInDrill(one).replace(/^\.\/(?=TODO-)/, '');
   const path = sources.folderOf(place ?? { kind: 'bind', name: one.name });
-  const isSeen = path !== undefined && sources.has !== undefined;
   const snapshot = place?.server && proposeSnapshot(place.server, path, sources, choices);
   if (snapshot && sources.has) return snapshot;
-  if (!isSeen && place?.guess !== undefined) return { name, value: likelyEntry(one) };
+  const isInBackup = path !== undefined && sources.has?.(path) === true;
+  if (!isInBackup && place?.guess !== undefined) return askWhetherNeeded(name, one, sources, choices);
   if (!sources.has && isCommitted) return { name, value: { project: 'TODO-why' }, todo: OF_PROJECT };
   if (path === undefined) return askForFolder(name, one, sources, choices);
   if (sources.has?.(path) === false)
     return {
       name,
-      value: { empty: place?.guess ?? NOTHING_IN_BACKUP },
-      ...(place?.guess === undefined && {
-        todo: 'empty in the backup: fix the backup job, or state why it may be empty',
-      }),
+      value: { empty: NOTHING_IN_BACKUP },
+      todo: 'empty in the backup: fix the backup job, or state why it may be empty',
     };
   return snapshot ?? { name, value: { files: path } };
+}
+
+const LOOKS_DISPOSABLE: Topic = {
+  key: 'looks disposable',
+  what: 'volumes and directories that the backup lacks, and whose names suggest caches, logs, sockets or backups',
+  answers: [{ value: 'empty', note: 'none of them needs a backup' }],
+};
+
+/** A volume that is called `orders_cache` may have the orders. */
+function askWhetherNeeded(name: string, one: PlaceWithoutEntry, sources: Sources, choices: Choices): Entry {
+  const [[kind, guess] = ['', '']] = Object.entries(likelyEntry(one));
+  const { fitting = [] } = (one.place && sources.foldersFor?.(one.place)) ?? {};
+  const { value, todo } = choices.choose(
+    {
+      about: `restore.${name}`,
+      what: `why it needs no backup${sources.has ? ' (the backup has no data for it)' : ''}; or { files: <path in the backup> } if it has data`,
+      placeholder: 'TODO-why',
+      topic: LOOKS_DISPOSABLE,
+    },
+    { fitting: [], others: [{ value: guess, note: 'a guess from its name' }, ...fitting] },
+  );
+  if (value.startsWith('/')) return { name, value: { files: value } };
+  return { name, value: { [kind]: value === 'empty' ? guess : value }, todo };
 }
 
 export const STAYS_EMPTY = 'nothing has to be restored';

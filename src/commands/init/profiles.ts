@@ -46,10 +46,8 @@ export function chooseProfiles(
   const isIdle = (name: string): boolean =>
     all.services.some((one) => one.name === name && profilesOf(one, all).length > 0);
   const places = findKept(all).filter(
-    ({ role, guess, service, others }) =>
-      role === 'data' &&
-      guess === undefined &&
-      [service.name, ...others.map((one) => one.service)].every(isIdle),
+    ({ role, service, others }) =>
+      role === 'data' && [service.name, ...others.map((one) => one.service)].every(isIdle),
   );
   const inBackup = places.filter(
     (place) =>

@@ -7,10 +7,11 @@ import type { Sources } from '../../pipeline/locate/search/sources.ts';
 import { type PlaceWithoutEntry, sortPlaces } from '../../pipeline/locate/origins/sort.ts';
 import { fullPath } from '../../project/mounts/lookup.ts';
 import { chooseLeftOut, proposeAllow } from './allow-entries.ts';
-import type { Choices, Topic } from './choices.ts';
+import { Choices, type Topic } from './choices.ts';
 import type { Entry } from './drill-text.ts';
 import { proposeExpectations } from './expect.ts';
 import { noteGaps } from './gaps.ts';
+import { proposeLeftOut } from './leave-out-entries.ts';
 import { proposeRestore } from './restore-entries.ts';
 
 export interface Member {
@@ -38,11 +39,11 @@ export async function proposeEntries(
   const sources = stored ?? readArchive(whole);
   const chosen = chooseLeftOut(original, choices);
   const stack = { ...whole, services: whole.services.filter(({ fullName }) => !chosen.includes(fullName)) };
-  const found = proposeRestore(stack, sources, await findMissingEntries(stack, stored), choices);
+  const found = proposeRestore(stack, sources, await findMissingEntries(stack, stored, choices), choices);
   const restore = found.map((entry) => withOwnArchive(entry, sources));
   const privileged = whole.services.filter(({ fullName }) => chosen.includes(fullName));
   const leftOut = [
-    ...companionsOf(stack),
+    ...proposeLeftOut(stack, choices),
     ...privileged.map(({ name }) => ({ name, value: 'needs privileges' })),
   ];
   const idle = whole.services
@@ -111,8 +112,9 @@ const externalValues = (field: string, objects: readonly ObjectFacts[], choices:
 export async function findMissingEntries(
   stack: StackFacts,
   stored: Sources | undefined,
+  choices = new Choices(),
 ): Promise<readonly PlaceWithoutEntry[]> {
-  const names = companionsOf(stack).map(({ name }) => name);
+  const names = proposeLeftOut(stack, choices).map(({ name }) => name);
   const companions = stack.services.filter(({ name }) => names.includes(name));
   const { withoutEntry } = await sortPlaces([stack], {
     targets: [],
@@ -121,9 +123,3 @@ export async function findMissingEntries(
   });
   return withoutEntry;
 }
-
-const companionsOf = ({ services }: StackFacts): Entry[] =>
-  services.flatMap(({ name, backsUp, schedules }) => {
-    if (backsUp !== undefined) return [{ name, value: `makes backups, ${backsUp}` }];
-    return schedules === undefined ? [] : [{ name, value: `starts other services, ${schedules}` }];
-  });

@@ -34,6 +34,10 @@ export const backupVariablesOf = ({ environment }: Pick<ServiceFacts, 'environme
 export const isSidecarByVariable = (service: ServiceFacts): boolean =>
   service.backsUp !== undefined && !backupReason(service.name, { ...service, environment: {} });
 
+/** Whether neither its image nor its command shows that the service makes backups, but only its name or a variable. */
+export const isGuessedSidecar = (service: ServiceFacts): boolean =>
+  service.backsUp !== undefined && !backupReason('', { ...service, environment: {} });
+
 /**
  * A shared env file gives RESTIC_REPOSITORY to every service. A drill of the backup job does not compare the volumes of a sidecar, so there a
  * variable alone must not make one.

@@ -53,14 +53,14 @@ describe('init for one project', needs('root'), () => {
     });
   });
 
-  test("leaves the volume of a server's socket empty", needs('GNU tar'), async () => {
+  test("does not restore a server's files into the volume of its socket", needs('GNU tar'), async () => {
     const machine = await machineWith({ 'backup_mariadb/ibdata1': 'x' });
     await execa('tar', ['--remove-files', '-czf', 'backup_mariadb.tar.gz', 'backup_mariadb'], {
       cwd: machine.at('bk'),
     });
     const db = { image: 'mariadb:11', volumes: ['rows:/var/lib/mysql', 'socket:/var/run/mysqld'] };
     const { restore } = await init(machine, { services: { db }, volumes: { rows: {}, socket: {} } });
-    expect(restore).toMatchObject({ socket: { empty: 'sockets' } });
+    expect(restore).toMatchObject({ socket: { empty: 'TODO-why' } });
   });
 
   test('asks about a copy of .env in the first round, unless the backup has it or it has no secret', async () => {

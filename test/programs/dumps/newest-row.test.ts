@@ -9,13 +9,12 @@ const tablesWith = (time: string): string => `
   CREATE TABLE countries (name text, created_at ${time});
   INSERT INTO countries VALUES ('a', '2020-01-01 10:00:00'), ('b', '2020-01-01 10:00:00'), ('c', '2020-01-01 10:00:00');
   CREATE TABLE orders (note text, total decimal(5, 2), expires_at ${time}, created_at ${time});
-  INSERT INTO orders VALUES ('it''s (a), b', 1.5, '2024-06-01 10:00:00', '2024-03-01 10:00:00'), (NULL, -2, NULL, '2024-03-04 10:00:00');`;
+  INSERT INTO orders VALUES ('it''s (a), b', 1.5, '2024-06-01 10:00:00', '2024-02-23 10:00:00'), (NULL, -2, NULL, '2024-03-04 10:00:00');`;
 
 const NEWEST = {
   table: 'orders',
   column: 'created_at',
-  lastDay: Date.parse('2024-03-04') / 86_400_000,
-  pause: 3,
+  written: { lastDay: Date.parse('2024-03-04') / 86_400_000, pause: 10 },
 };
 
 function read(database: LocalDatabase, ...argv: string[]) {

@@ -62,9 +62,7 @@ export class DumpTimes {
         ([name, type]) => type.startsWith('timestamp') && /creat|updat|modif|insert|^at$/i.test(name),
       );
       const [column] = times.find(([name]) => /updat|modif/i.test(name)) ?? times[0] ?? [];
-      return column === undefined
-        ? []
-        : [{ table: table.name, database: table.database, column, lastDay: undefined, pause: 0 }];
+      return column === undefined ? [] : [{ table: table.name, database: table.database, column }];
     });
   }
 }

@@ -6,17 +6,20 @@ export interface TimeColumn {
   readonly table: string;
   readonly database: string | undefined;
   readonly column: string;
-  /** The last day with a row, in days since 1970; undefined if the rows were not read. */
-  readonly lastDay: number | undefined;
-  /** How many days there may be between two days with rows. */
-  readonly pause: number;
+  /** Undefined if the rows were not read. */
+  readonly written?: Written;
 }
 
-interface ReadColumn extends TimeColumn {
+interface Written {
+  /** The last day with a row, in days since 1970. */
   readonly lastDay: number;
-  /** Days from the first to the last of its recent days with rows. */
+  /** The most days between two days with rows, in the year up to then. */
+  readonly pause: number;
+  /** Days from the first to the last row of that year. */
   readonly history: number;
 }
+
+type ReadColumn = TimeColumn & { readonly written: Written };
 
 export interface TableRef {
   readonly name: string;
@@ -25,9 +28,9 @@ export interface TableRef {
 
 export const DAY_MS = 86_400_000;
 /** A long weekend. */
-export const QUIET_DAYS = 4;
-/** So many of the last days with rows show how long the application usually rests. */
-const USUAL_DAYS = 30;
+const QUIET_DAYS = 4;
+/** A company's holidays. */
+const HOLIDAYS = 21;
 /** Times that say nothing about the last write. */
 const OTHER_TIMES = /expir|until|due|valid|birth|born|delet|next|sched|publish|release|taken|start|end/i;
 /** Numbers are times only in a column that is called so. */
@@ -41,12 +44,9 @@ function dayOf(value: string, column: string): string | number | undefined {
   return Math.floor(Number(value.slice(0, 10)) / 86_400);
 }
 
-/** Without the longest one, which may be that after the first rows were put in. @param days the newest first */
-function usualPause(days: readonly number[]): number {
-  const pauses = days.slice(1).map((day, before) => (days[before] ?? day) - day);
-  const [longest = 0, second = longest] = pauses.sort((a, b) => b - a);
-  return second;
-}
+/** Returns after how many days without a new row something is wrong. Only what was written daily, also on two weekends, has no holidays. */
+export const quietDaysOf = ({ pause, history }: Written): number =>
+  pause === 1 && history >= 14 ? QUIET_DAYS : Math.max(HOLIDAYS, 2 * pause);
 
 /** A column that has had no time in so many rows has none. */
 const PATIENCE = 1000;
@@ -93,41 +93,26 @@ export class TableTimes {
   columns(today = Date.now() / DAY_MS): ReadColumn[] {
     return [...this.#days].flatMap(([index, found]) => {
       const numbers = [...found].map((day) => (typeof day === 'number' ? day : Date.parse(day) / DAY_MS));
-      const days = numbers
-        .filter(Number.isFinite)
-        .sort((a, b) => b - a)
-        .slice(0, USUAL_DAYS);
-      const [lastDay] = days;
+      const all = numbers.filter(Number.isFinite).sort((a, b) => b - a);
+      const [lastDay] = all;
       if (lastDay === undefined || lastDay > today + 1) return [];
-      const pause = usualPause(days);
+      const days = all.filter((day) => lastDay - day <= 365);
+      const pause = Math.max(...days.map((day, after) => (days[after - 1] ?? day) - day));
       const { name: table, database } = this.#table;
-      return {
-        table,
-        database,
-        column: this.#columns[index] ?? '',
-        lastDay,
-        pause,
-        history: lastDay - Math.min(...days),
-      };
+      const written = { lastDay, pause, history: lastDay - Math.min(...days) };
+      return { table, database, column: this.#columns[index] ?? '', written };
     });
   }
 }
 
-const lastDayOf = (columns: readonly ReadColumn[]): number =>
-  Math.max(...columns.map(({ lastDay }) => lastDay));
-
 /**
- * Returns the most recently written column with the shortest pauses. A table with a short history may expire its rows, and is then empty
- * after a quiet day: one with more than a week is preferred, and one with a single day is never chosen.
+ * Returns the column that is still written and has the shortest pauses. A table with at most a week of rows is never chosen: it may expire
+ * its rows, or be too young to show how long the application rests.
  * @param columns those of the largest table first
  */
 export function newestColumn(columns: readonly ReadColumn[]): TimeColumn | undefined {
-  const lastWrite = lastDayOf(columns);
-  const inUse = columns.filter(({ lastDay, history }) => history > 1 && lastWrite - lastDay < QUIET_DAYS);
-  const lasting = inUse.filter(({ history }) => history > 7);
-  const candidates = lasting.length > 0 ? lasting : inUse;
-  const last = lastDayOf(candidates);
-  return candidates
-    .filter(({ lastDay }) => lastDay >= last - 1)
-    .sort((a, b) => Math.max(1, a.pause) - Math.max(1, b.pause))[0];
+  const lastWrite = Math.max(...columns.map(({ written }) => written.lastDay));
+  return columns
+    .filter(({ written: { lastDay, history } }) => history > 7 && lastWrite - lastDay < QUIET_DAYS)
+    .sort((a, b) => a.written.pause - b.written.pause)[0];
 }

@@ -197,8 +197,8 @@ test('forgets no place with data, and asks for nothing that is none', async () =
     db: { postgres: 'TODO-dump' },
     uploads: { files: '/var/lib/docker/volumes/shop_uploads/_data' },
     '/srv/tmp/photos': { files: '/srv/tmp/photos' },
-    cache: { empty: 'rebuilt at start' },
-    logs: { empty: 'logs' },
+    cache: { empty: 'TODO-why' },
+    logs: { empty: 'TODO-why' },
   });
 });
 

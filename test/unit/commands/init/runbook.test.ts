@@ -107,7 +107,7 @@ docker run --rm -v shop_data:/data alpine:3.20 chown -R 70 /data`,
       place: { '/opt/stacks/shop': '../deploy', '/root/db_password': '../ops/db_password' },
       pulls: ['alpine:3.20'],
     },
-    expect: [{ sql: 'select count(*) from orders', 'at-least': 45 }],
+    expect: [{ sql: 'select count(*) from orders', 'at-least': 5 }],
   });
 });
 

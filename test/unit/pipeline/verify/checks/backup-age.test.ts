@@ -7,12 +7,14 @@ import { reasonsOf } from '../../../../support/findings.ts';
 const [HOUR, DAY] = [3600, 86_400];
 const daysAgo = (days: number): Date => new Date(Date.now() - days * DAY * 1000);
 
+type Given = Partial<{ rpo: unknown; flag: number; isGivenDump: boolean; found: object }>;
+
 /** @param backups how many days ago each was made, the newest first */
-async function judge(backups: readonly number[], { rpo, found, ...context }: Record<string, any> = {}) {
+async function judge(backups: readonly number[], { rpo, found, ...context }: Given = {}) {
   const backupTimes = async () => backups.map((days) => Number(daysAgo(days)));
   const item = { path: '/shop.sql', changedAt: daysAgo(backups[0] ?? 0), doubts: [], backupTimes };
   const restored = { drill: { rpo }, found: { stored: [{ target: { name: 'db' }, item }], ...found } };
-  const [check] = backupIsRecent(restored as never, { ...context, rpo: context['flag'] } as never);
+  const [check] = backupIsRecent(restored as never, { ...context, rpo: context.flag } as never);
   return check && runCheck(check);
 }
 
@@ -41,7 +43,7 @@ test.for<[string, number[], string]>([
 });
 
 test('an overdue backup names the line to add', async () => {
-  expect(reasonsOf((await judge(every(1, 730)))!)).toMatchObject([
+  expect(reasonsOf(await judge(every(1, 730)))).toMatchObject([
     {
       code: 'backup-overdue',
       subject: 'db',
@@ -52,8 +54,8 @@ test('an overdue backup names the line to add', async () => {
 });
 
 test('a backup that is older than the RPO fails, whatever its schedule', async () => {
-  const check = (await judge(every(7, 2), { rpo: 26 * HOUR }))!;
-  expect(check.result).toBe('fail');
+  const check = await judge(every(7, 2), { rpo: 26 * HOUR });
+  expect(check?.result).toBe('fail');
   expect(reasonsOf(check)).toMatchObject([
     { code: 'backup-too-old', subject: 'db', params: { path: '/shop.sql', rpoSeconds: 26 * HOUR } },
   ]);
@@ -76,6 +78,6 @@ test.for([
 ])('finds an old backup of the swarm with the RPO %s', async ([rpo, code]) => {
   const item = { path: '/swarm.age', changedAt: new Date(), doubts: [] };
   const swarm = { item, manifest: { createdAt: daysAgo(31).toISOString() } };
-  const check = (await judge([], { rpo, found: { stored: [], swarm } }))!;
+  const check = await judge([], { rpo, found: { stored: [], swarm } });
   expect(reasonsOf(check)).toMatchObject([{ code, subject: 'swarm', params: { path: '/swarm.age' } }]);
 });
