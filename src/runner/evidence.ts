@@ -1,4 +1,4 @@
-// The evidence of a run, from its plan to its seal. What fails here is shown with what to do, and never changes a verdict or an exit code.
+// The evidence of a run, from its plan to its seal. What fails here is shown with what to do, and never changes a verdict.
 import { rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { Drill } from '../drill/plan.ts';

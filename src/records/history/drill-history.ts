@@ -34,9 +34,13 @@ export function collectDrills(
     const isKnown = ({ last, recoveries, starts }: DrillHistory): boolean =>
       last !== undefined && recoveries.length >= samples && (samples === 0 || starts.length >= STARTS);
     if ([...drills.values()].every(isKnown)) break;
-    for (const name of run.state === 'did not end' ? run.planned : []) {
+    const isUnended = run.state === 'did not end';
+    // A run that could not even record its plan may have had any drill.
+    for (const drill of isUnended ? drills.values() : [])
+      if (!drill.last && (run.planned.length === 0 || run.planned.includes(drill.drill)))
+        drill.unended ??= run;
+    for (const name of isUnended ? run.planned : []) {
       const drill = drills.get(name);
-      if (drill && !drill.last) drill.unended ??= run;
       if (drill && drill.starts.length < STARTS) drill.starts.push(run.startedAt);
     }
     for (const result of run.drills) {

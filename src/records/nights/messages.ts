@@ -7,7 +7,7 @@ import { endMessage, failedMessage, type Message, startMessage } from './notify/
 import { deliver, describeDelivery, type Recipients } from './notify/notify.ts';
 import { recordDeliveries } from './notify/record.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
-import { hasPage, type RunObserver } from './observer.ts';
+import { hasEvidence, hasPage, type RunObserver } from './observer.ts';
 import { detectTrigger } from './trigger.ts';
 
 interface MessageOptions {
@@ -35,19 +35,24 @@ export function informPeople(
     },
     async ended(report) {
       const message = endMessage(facts, basename(directory), report, previous);
-      await send(hasPage(directory) ? message : withoutReport(message, readUnreported(directory)));
+      if (!hasPage(directory)) await send(without('report', message, readUnreported(directory)));
+      else await send(hasEvidence(directory) ? message : without('evidence', message));
     },
     failed: (error, code) => send(failedMessage(facts, reasonOf(error), code)),
   };
 }
 
-/** Everybody is told: without a report, a good night is not proven. */
-const withoutReport = (message: Message, why = 'see the output of the run for the cause'): Message => ({
+/** Everybody is told: without its report or its evidence, a good night is not proven. */
+const without = (
+  what: 'report' | 'evidence',
+  message: Message,
+  why = 'see the output of the run for the cause',
+): Message => ({
   ...message,
   ...(message.verdict === 'recovered' && { verdict: 'inconclusive', exitCode: exitCode('inconclusive') }),
   changed: true,
-  title: `${message.title}, but no report was written`,
-  reason: `the report of this run could not be written: ${why}`,
+  title: `${message.title}, but no ${what} was written`,
+  reason: `the ${what} of this run could not be written: ${why}`,
 });
 
 /** Sends a message, prints what came of it, and records that next to the ledger. Never throws. @param reports the directory of all runs */

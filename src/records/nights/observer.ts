@@ -1,8 +1,9 @@
 // What happens around the drills of a run: evidence, history, the summary, the ledger's branch, messages. The runner tells each of them of the
 // events below, in the order of one list, and knows no more about them. What fails in one is printed, and changes no verdict.
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Run } from '../../pipeline/report/schema.ts';
+import { BUNDLE_FILE, PLAN_FILE, STATEMENT_FILE } from '../evidence/format/files.ts';
 
 /** Of one run. A run that is killed tells no one: its start is in the ledger, and the next run finds that. */
 export interface RunObserver {
@@ -18,3 +19,10 @@ export interface RunObserver {
 
 /** Whether the page of a run is there: it is not if the disk was full. */
 export const hasPage = (directory: string): boolean => existsSync(join(directory, 'index.html'));
+
+/** Whether a run has its plan and its statement, signed or not. */
+export function hasEvidence(directory: string): boolean {
+  const has = (file: string): boolean =>
+    statSync(join(directory, file), { throwIfNoEntry: false })?.isFile() ?? false;
+  return has(PLAN_FILE) && (has(BUNDLE_FILE) || has(STATEMENT_FILE));
+}

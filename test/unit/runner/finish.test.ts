@@ -150,6 +150,19 @@ test('says what came of the drills if there is no room for their report, and tha
   expect(printed).toContain('\nreport: missing');
 });
 
+test.for(['plan.json', 'evidence.json'])('a run that can not write %s is no good night', async (file) => {
+  await using reports = await reportsWith([]);
+  await using server = await HttpServer.start();
+  vi.stubEnv('HOOK', server.url);
+  await writeBelow(reports.path, 'people.yml', 'notify: [{ kind: webhook, url-env: HOOK }]');
+  await mkdir(join(reports.path, directoryOf(AT), file, 'in the way'), { recursive: true });
+  expect((await finish(reports.path, { notify: join(reports.path, 'people.yml') })).code).toBe(2);
+  expect(JSON.parse(server.only.body)).toMatchObject({
+    title: 'swarm-drill: total-loss recovered, but no evidence was written',
+    verdict: 'inconclusive',
+  });
+});
+
 const eventsIn = async (reports: string): Promise<unknown[]> =>
   (await readFile(join(reports, 'ledger.jsonl'), 'utf8'))
     .trim()

@@ -1,5 +1,5 @@
 // The state of all drills for a monitor, from ledgers of some nights.
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { notStartedEntry } from '../../../../src/records/nights/unstarted.ts';
@@ -50,6 +50,19 @@ test('is 0 if the last run of each drill recovered in time', async () => {
       overdue: false,
     },
   ]);
+});
+
+test('is 1 after a run that could not even record its plan, until the drill has a later result', async () => {
+  const statusAfter = async (directory: string) => {
+    await using reports = await reportsWith(night(MONDAY, [drillResult()]));
+    await mkdir(join(reports.path, directory));
+    return buildStatus(await readHistory(reports.path), { now: daysAfter(MONDAY, 1), rules: {} }).status;
+  };
+  expect(await statusAfter('2026-11-23T12-00-00Z')).toMatchObject({
+    exitCode: 1,
+    drills: [{ state: 'did not end' }],
+  });
+  expect(await statusAfter('2026-11-22T12-00-00Z')).toMatchObject({ exitCode: 0 });
 });
 
 test('is 1 if the last recovery of a drill is older than allowed', async () => {
