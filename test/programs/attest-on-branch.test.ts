@@ -56,11 +56,11 @@ const closing = (downloads: string): AttestRequest => ({
   finding: 'total-loss',
   retest: join(downloads, 'job 2', green),
 });
-const by = ({ privatePem }: KeyPair, name: string) => ({
+const by = ({ privatePem, id }: KeyPair, name: string) => ({
   name,
   key: parseSigningKey(privatePem, 'test'),
   comment: '',
-  allowed: undefined,
+  allowed: [id],
 });
 
 test('closes a finding of a night, and an auditor gets the runs, the ledger and what people signed in one folder', async () => {

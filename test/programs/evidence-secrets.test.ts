@@ -49,7 +49,7 @@ test('leaves no private key in any file of a run, an attestation or the ledger',
     authority,
   });
   const key = parseSigningKey(ben.privatePem, 'the key of the test');
-  await attest({ directory, role: 'reviewer', name: 'Ben', key, comment: 'seen', allowed: undefined });
+  await attest({ directory, role: 'reviewer', name: 'Ben', key, comment: 'seen', allowed: [key.id] });
   expect(await readdir(directory)).toEqual(
     expect.arrayContaining(['plan.json', 'plan.tsr', 'evidence.sigstore.json', 'attestations']),
   );

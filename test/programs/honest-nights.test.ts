@@ -113,7 +113,7 @@ test('fifty honest nights', { timeout: 900_000 }, async () => {
       finding: 'shop',
       name: 'Cleo',
       comment: 'the job has its rights again',
-      allowed: undefined,
+      allowed: [cleo.id],
     } as const;
     await attestOnBranch(
       {

@@ -85,8 +85,8 @@ export const attestSubcommand = new Command('attest')
       suppressedUntil,
       key: loaded.key,
       // Approvers decide about exceptions, too.
-      allowed: (role === 'reviewer' ? people?.reviewers : people?.approvers)
-        ?.filter((person) => maySign(person, utcNow()))
+      allowed: ((role === 'reviewer' ? people?.reviewers : people?.approvers) ?? [])
+        .filter((person) => maySign(person, utcNow()))
         .map(({ key }) => key),
     };
     const changed = new Set<string>();

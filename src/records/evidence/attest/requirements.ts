@@ -17,8 +17,8 @@ export interface AttestRequest extends Omit<AttestationPredicate, 'person' | 'at
   readonly key: SigningKey;
   /** Directory of the run that closes the finding. */
   readonly retest?: string | undefined;
-  /** Ids of keys that may have this role; undefined if no one is listed. */
-  readonly allowed: readonly string[] | undefined;
+  /** Ids of keys that may have this role. */
+  readonly allowed: readonly string[];
 }
 
 /** What each role needs: fields of the request, and the options that give them. */
@@ -44,10 +44,10 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
         : 'To close a finding, pass --finding (the drill that failed) and --retest (the directory of a later run in which the drill recovered). Nothing was signed.',
     );
   if (role === 'reviewer') requireIndependence(request, sealed);
-  if (allowed && !allowed.includes(key.id))
+  if (!allowed.includes(key.id))
     throw usage(
       `attest --as ${role}: the key of ${name} is not listed under \`people.${list}\` in evidence.yml, or is not valid today (key id ${key.id})`,
-      `Add the key to \`people.${list}\` in evidence.yml, or sign with a key that is listed there. If the key is already listed, check its \`from\` and \`until\` dates.`,
+      `Add \`{ name: <name>, key: <public key file> }\` to \`people.${list}\` in evidence.yml, or sign with a key that is listed there. If the key is already listed, check its \`from\` and \`until\` dates.`,
     );
   if (finding !== undefined) requireFinding(finding, sealed);
 }

@@ -32,7 +32,7 @@ const review = (directory: string, more: Partial<AttestRequest> = {}): AttestReq
   name: 'Ben',
   key: by(ben),
   comment: 'compared with BCP-7',
-  allowed: undefined,
+  allowed: [(more.key ?? ben).id],
   ...more,
 });
 const failed = () => reports.addRun({ drills: [notRecoveredSample()] });
@@ -111,6 +111,7 @@ test('refuses a key that is not listed for the role', async () => {
   await expect(attest(review(directory, { allowed: [other] }))).rejects.toThrow(
     'is not listed under `people.reviewers` in evidence.yml, or is not valid today',
   );
+  await expect(attest(review(directory, { allowed: [] }))).rejects.toThrow('is not listed');
   await attest(review(directory, { allowed: [other, ben.id] }));
 });
 

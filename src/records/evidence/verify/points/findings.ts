@@ -49,8 +49,11 @@ function judgeFinding(
   const { ledger, pinned } = all;
   const where = `${end.directory}/${result.drill}`;
   const closing = about.findLast(({ role }) => role === 'closed-by');
-  if (closing) return judgeClosing(end, result, closing, all, findings);
   const exception = about.findLast(({ role }) => role === 'exception');
+  const decision = closing ?? exception;
+  if (decision && !pinned.people?.approvers?.some(({ key }) => key === decision.bundle.keyId))
+    findings.cannotShow(`${where}: nothing shows that ${decision.person.name} is an approver: see point 11`);
+  if (closing) return judgeClosing(end, result, closing, all, findings);
   // An exception consists of nothing but its signature, whereas a closing has the later run to show.
   if (exception && verifySignature(exception.bundle, pinned.persons) !== 'valid')
     findings.cannotShow(`${where}: the signature of its exception was not verified: see point 1`);

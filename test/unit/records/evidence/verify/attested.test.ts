@@ -17,7 +17,7 @@ const review = (directory: string, key: KeyPair) =>
     name: 'Rita',
     comment: 'read it',
     key: parseSigningKey(key.privatePem, 'the key of the test'),
-    allowed: undefined,
+    allowed: [key.id],
   });
 
 test('accepts pages that were rendered again for an attestation, until one is changed', async () => {
@@ -31,7 +31,7 @@ test('accepts pages that were rendered again for an attestation, until one is ch
     name: 'Ada',
     comment: 'accepted',
     key: parseSigningKey(approver.privatePem, 'the key of the test'),
-    allowed: undefined,
+    allowed: [approver.id],
   });
   const people = { operators: [reports.key], approvers: [approver], reviewers: [reviewer] };
   const pinned = await pin(reports, { people, now: Date.now() });
