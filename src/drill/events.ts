@@ -34,6 +34,14 @@ export const PHASES = [
   'teardown',
 ] as const;
 export type Phase = (typeof PHASES)[number];
+/** An attempt that missed the RTO while other drills ran on the same machine. */
+export interface SlowAttempt {
+  /** Of its verdict. */
+  readonly reason: string;
+  /** Names of the other drills. */
+  readonly others: readonly string[];
+}
+
 /** Phases without functions of the plan. In the others, what is in no step is the drill's own code. */
 export const HARNESS_PHASES: readonly Phase[] = ['plan', 'provision', 'first-response', 'teardown'];
 export const OWN_CODE = "the drill's own code";
@@ -194,6 +202,8 @@ export type JournalEvent = { readonly t: number } & (
   | { readonly event: 'phase'; readonly phase: Phase; readonly at: string }
   /** Names of the other drills that run on the same machine from now on. Missing where that is not known. */
   | { readonly event: 'others'; readonly names: readonly string[] }
+  /** The drill is repeated alone, and this journal replaces that of the first attempt. */
+  | ({ readonly event: 'repeated' } & SlowAttempt)
   | {
       readonly event: 'step';
       readonly id: number;

@@ -50,6 +50,7 @@ export async function runDrill(drill: Drill, runtime: Runtime, options: RunOptio
   const ofSpare = new Scope();
   const run = options.keep ? { ...begun, spare: openSpare(begun, ofSpare) } : begun;
   using _watching = options.others?.subscribe((names) => journal.write({ event: 'others', names }));
+  if (options.firstAttempt) journal.write({ event: 'repeated', ...options.firstAttempt });
   await withTrace(journal, run.options.signal, async () => {
     await runToEnd(run, new Parts(), () => recordPlan(run)).finally(() => run.guard[Symbol.dispose]());
     // A drill that was stopped is cleaned up too.

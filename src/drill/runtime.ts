@@ -10,7 +10,7 @@ import type { Site } from '../lab/swarm/site.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { Topology } from '../lab/swarm/name-nodes.ts';
 import type { Vault } from '../lab/vault/vault.ts';
-import type { Environment, Phase, ShardFact } from './events.ts';
+import type { Environment, Phase, ShardFact, SlowAttempt } from './events.ts';
 import type { Journal } from './journal.ts';
 import type { Objectives } from './conditions.ts';
 import type { AnyPlan, Drill, Plan, Size } from './plan.ts';
@@ -89,6 +89,8 @@ export interface RunOptions {
   readonly forecastRestore?: ForecastRestore | undefined;
   /** The other drills on this machine; missing where they are not known. */
   readonly others?: OtherDrills | undefined;
+  /** @internal Set if the drill is repeated alone. */
+  readonly firstAttempt?: SlowAttempt | undefined;
   /** Errors that nobody waits for; missing where they are not known. */
   readonly unhandled?: UnhandledErrors | undefined;
   /** Of drills with continuous writes. Default: two to five attempts per second, until 3 s after the first response. */

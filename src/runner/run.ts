@@ -160,20 +160,21 @@ export async function runInLabs(
   if (checked) await interruption.orStopped(checked);
   const engines = await measureEngines(opened.labs, drills, request.jobs);
   const jobs = Math.min(request.jobs ?? defaultJobs(engines), drills.length);
-  const runner = new JobRunner({
-    drills: jobs > 1 ? inStartOrder(drills, expectSeconds(drills, history)) : drills,
-    engines,
-    jobs,
-    limit: request.drillLimit === undefined ? {} : { drill: request.drillLimit },
-    run,
-    ahead,
-    print,
-    onEnd: request.onEnd,
-  });
   const lastTimes = await readLastTimes(dirname(run.directory), drills, history);
-  interruption.drillsStart(runner);
   {
-    using _following = followRun(run.directory, drills, view, lastTimes);
+    using following = followRun(run.directory, drills, view, lastTimes);
+    const runner = new JobRunner({
+      drills: jobs > 1 ? inStartOrder(drills, expectSeconds(drills, history)) : drills,
+      engines,
+      jobs,
+      limit: request.drillLimit === undefined ? {} : { drill: request.drillLimit },
+      run,
+      ahead,
+      print,
+      onEnd: request.onEnd,
+      onRepeat: ({ name }) => following.restart(name),
+    });
+    interruption.drillsStart(runner);
     await runner.run();
   }
   view.close();

@@ -22,24 +22,34 @@ export const createProgressView = (stream: NodeJS.WriteStream): LineView =>
     ? new LiveView(stream, createPalette(stream))
     : new LineView((line) => stream.write(`${line}\n`), createPalette(), audienceOf(stream));
 
+interface Followed extends Disposable {
+  /** Shows the rest of the drill's journal, and then expects a new one. */
+  restart(drill: string): void;
+}
+
 /** Follows the journals of `drills` in `directory` until disposed. */
 export function followRun(
   directory: string,
   drills: readonly { readonly name: string }[],
   view: LineView,
   lastTimes?: ReadonlyMap<string, LastTimes>,
-): Disposable {
+): Followed {
   view.nameWidth = Math.max(0, ...drills.map(({ name }) => name.length));
-  const followed = drills.map(({ name }) => ({
+  const follow = (name: string) => ({
     readNew: tailJournal(join(directory, name, JOURNAL_FILE)),
     tracker: new ProgressTracker(name, lastTimes?.get(name)),
-  }));
+  });
+  let followed = drills.map(({ name }) => follow(name));
   const update = (): void => {
     for (const { readNew, tracker } of followed) for (const event of readNew()) view.onEvent(tracker, event);
     view.onTick(followed.map(({ tracker }) => tracker).filter(({ phase }) => phase));
   };
   const timer = setInterval(update, POLL_INTERVAL_MS);
   return {
+    restart(drill) {
+      update();
+      followed = followed.map((one) => (one.tracker.name === drill ? follow(drill) : one));
+    },
     [Symbol.dispose]() {
       clearInterval(timer);
       update();

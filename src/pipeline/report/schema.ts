@@ -218,6 +218,10 @@ export const Report = z.object({
       most: count.describe('largest number of other drills at one time'),
       duringRecovery: othersDuringRecovery,
       intervals: z.array(z.object({ offset: duration, seconds: duration, others: z.array(z.string()) })),
+      firstAttempt: z
+        .object({ reason: z.string(), others: z.array(z.string()) })
+        .optional()
+        .describe('set if the drill missed its RTO beside these drills, and was repeated alone'),
     })
     .nullable()
     .describe('other drills on the same machine while this one ran; null where that is not known'),

@@ -8,6 +8,7 @@ import { hideCryptoWarning } from '../../support/quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
 import { askForBackup, askForImages } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
+import { findSlowAttempt } from './slow-attempt.ts';
 import { drillOptions } from './settings.ts';
 import { forecastRestore } from '../restore-forecast.ts';
 import { loadDrills } from '../select/drill-files.ts';
@@ -51,7 +52,7 @@ async function serve(start: Start): Promise<void> {
 }
 
 async function run(
-  { drill: { name, file }, lab, run: settings }: Start,
+  { drill: { name, file }, lab, run: settings, firstAttempt }: Start,
   others: OtherDrills,
   signal: AbortSignal,
 ): Promise<DrillEnd> {
@@ -64,10 +65,11 @@ async function run(
     ...drillOptions(settings, name, drill.plan.alias),
     signal,
     others,
+    firstAttempt,
     unhandled,
     forecastRestore,
   };
   await runDrill(drill, runtime, options);
-  const { verdict } = await writeDrillReport(options.dir);
-  return { kind: 'reported', verdict };
+  const report = await writeDrillReport(options.dir);
+  return { kind: 'reported', verdict: report.verdict, slow: findSlowAttempt(report) };
 }

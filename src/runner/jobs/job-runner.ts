@@ -1,5 +1,8 @@
 // Runs the drills of a run, several side by side, each in a separate process. What one of them does or suffers ends with it: the
 // others share only the engine.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { SlowAttempt } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { connect, reasonGone } from '../../lab/engine/connect.ts';
@@ -27,6 +30,8 @@ interface JobRunnerOptions {
   readonly print: (text: string) => void;
   /** Is told of each drill that was started, when its journal is complete. */
   readonly onEnd?: ((drill: Drill) => void) | undefined;
+  /** Is told of a drill before its journal is replaced by that of a second attempt. */
+  readonly onRepeat?: ((drill: Drill) => void) | undefined;
 }
 
 interface Job extends Running {
@@ -43,6 +48,8 @@ export class JobRunner {
   readonly #lost = new Map<string, string>();
   /** Records the ends that did not fit on a full disk: the other drills run on, and may make room. */
   readonly #unrecorded: (() => Promise<void>)[] = [];
+  /** The drills that missed their RTO beside others. */
+  readonly #slow: (Running & { readonly attempt: SlowAttempt })[] = [];
   #isStopping = false;
 
   constructor(options: JobRunnerOptions) {
@@ -56,10 +63,11 @@ export class JobRunner {
    */
   async run(): Promise<void> {
     for (;;) {
-      for (let next = this.#next(); next; next = this.#next()) this.#start(next);
+      for (let next = this.#next(); next; next = this.#next()) void this.#start(next);
       if (this.#running.size === 0) break;
       await Promise.race([...this.#running].map(({ done }) => done));
     }
+    await this.#repeatSlow();
     for (const record of this.#unrecorded) await record();
     for (const drill of this.#waiting)
       await recordNotStarted(this.#options.run, drill, this.#reasonNotStarted());
@@ -91,7 +99,20 @@ export class JobRunner {
     });
   }
 
-  #start({ drill, engine }: Running): void {
+  /** A recovery time that other drills have stretched says nothing about the backup. A kept drill still has its containers. */
+  async #repeatSlow(): Promise<void> {
+    const { run, print, onRepeat } = this.#options;
+    for (const { drill, engine, attempt } of run.keep ? [] : this.#slow.splice(0)) {
+      if (this.#isStopping || this.#lost.has(engine.address)) continue;
+      onRepeat?.(drill);
+      print(`${drill.name}: missed its RTO beside ${attempt.others.join(', ')}, so it runs again alone`);
+      rmSync(join(run.directory, drill.name), { recursive: true });
+      await this.#start({ drill, engine }, attempt);
+    }
+  }
+
+  /** Resolves when the drill has ended. */
+  #start({ drill, engine }: Running, firstAttempt?: SlowAttempt): Promise<void> {
     const { run, print, jobs, limit, ahead } = this.#options;
     this.#waiting = this.#waiting.filter((one) => one !== drill);
     const process = limitTime(
@@ -104,6 +125,7 @@ export class JobRunner {
         drill,
         lab: engine.lab,
         run,
+        firstAttempt,
         ahead,
         print: (line) => print(jobs > 1 ? `${drill.name}: ${line}` : line),
       }),
@@ -117,6 +139,7 @@ export class JobRunner {
           print(`${drill.name}: the result can't be recorded yet: ${reasonOf(error)}`);
           this.#unrecorded.push(() => this.#conclude(drill, engine, end));
         });
+        if (end.kind === 'reported' && end.slow) this.#slow.push({ drill, engine, attempt: end.slow });
         this.#running.delete(job);
         this.#announce(engine);
         this.#options.onEnd?.(drill);
@@ -124,6 +147,7 @@ export class JobRunner {
     };
     this.#running.add(job);
     this.#announce(engine);
+    return job.done;
   }
 
   /** A drill that is inconclusive may have lost its engine: the waiting ones then go to the others. */

@@ -1,4 +1,5 @@
 // What the program and the process of a drill send each other.
+import type { SlowAttempt } from '../../drill/events.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import type { Verdict } from '../../drill/verdict/verdict.ts';
@@ -12,6 +13,8 @@ export interface Start {
   readonly drill: DrillFile;
   readonly lab: LabFacts;
   readonly run: RunSettings;
+  /** Set if the drill is repeated alone. */
+  readonly firstAttempt?: SlowAttempt | undefined;
 }
 
 /** From the program to a drill. `start` is the first, and is sent once. */
@@ -36,7 +39,12 @@ export const passOnLeftOut = (): void =>
 
 /** How a drill ended: the last message of its process, or what the program saw if there was none. */
 export type DrillEnd =
-  | { readonly kind: 'reported'; readonly verdict: Verdict }
+  | {
+      readonly kind: 'reported';
+      readonly verdict: Verdict;
+      /** Set if it did not recover only because it was too slow, beside other drills. */
+      readonly slow?: SlowAttempt | undefined;
+    }
   /** Before it had a report. */
   | ({ readonly kind: 'died' } & Cause);
 

@@ -16,10 +16,12 @@ export function measureOthers(events: readonly JournalEvent[], marks: Report['ma
     seconds: roundToThousandths((changes[index + 1]?.t ?? end) - t),
     others: [...names],
   }));
+  const [first] = selectEvents(events, 'repeated');
   return {
     most: Math.max(...intervals.map(({ others }) => others.length)),
     duringRecovery: meanBetween(intervals, marks.disaster, marks.firstResponse),
     intervals,
+    ...(first && { firstAttempt: { reason: first.reason, others: [...first.others] } }),
   };
 }
 

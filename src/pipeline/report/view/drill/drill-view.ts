@@ -150,7 +150,9 @@ const describeNode = (node: Report['topologies']['before'][number]) => ({
 /** Says with how many others the drill shared its machine, for every time on the page. */
 function describeOtherDrills({ sideBySide }: Report): string {
   if (!sideBySide) return 'not known';
-  const { most, duringRecovery, intervals } = sideBySide;
+  const { most, duringRecovery, intervals, firstAttempt } = sideBySide;
+  if (firstAttempt)
+    return `none. The drill was repeated alone after a first attempt beside ${firstAttempt.others.join(', ')}: ${firstAttempt.reason}`;
   if (most === 0) return 'none';
   const names = [...new Set(intervals.flatMap(({ others }) => others))].sort();
   const recovery = duringRecovery === null ? '' : `; ${formatOthers(duringRecovery)} during the recovery`;
