@@ -54,7 +54,7 @@ async function measure(home: string): Promise<void> {
     if (fails) await rename(join(repository, 'away'), join(repository, 'config'));
     console.log(`night ${night}: ${report ? describeNight(report, whole) : 'nothing was started'}`);
     await addAlbum(join(photos, '2026', `night-${night}`), mean);
-    await rm(join(albumOf(night * 7), '0.jpg'), { force: true });
+    await rm(join(albumOf(night * 7), '0.dng'), { force: true });
     await restic('backup', photos);
   }
 }
@@ -71,7 +71,7 @@ function describeNight(report: Report, whole: number): string {
 async function addAlbum(folder: string, bytes: number): Promise<void> {
   await mkdir(folder, { recursive: true });
   for (let index = 0; index < IN_ALBUM; index++)
-    await writeFile(join(folder, `${index}.jpg`), randomBytes(Math.round(bytes)));
+    await writeFile(join(folder, `${index}.dng`), randomBytes(Math.round(bytes)));
 }
 
 async function writeProject(home: string, photos: string): Promise<void> {

@@ -51,10 +51,10 @@ const CASES: Readonly<Record<string, Case>> = {
   'definitions are missing, and a few pictures are damaged': {
     dump: { without: ['grant', 'view', 'trigger', 'foreign key', 'unique'], nextOrder: 1 },
     async files(folder) {
-      await truncate(join(folder, '2026/picture-7.jpg'), 0);
-      await truncate(join(folder, '2026/picture-8.jpg'), 100);
+      await truncate(join(folder, '2026/picture-7.dng'), 0);
+      await truncate(join(folder, '2026/picture-8.dng'), 100);
       // With a newer time, it would have been edited.
-      await utimes(join(folder, '2026/picture-8.jpg'), daysAgo(21), daysAgo(21));
+      await utimes(join(folder, '2026/picture-8.dng'), daysAgo(21), daysAgo(21));
       for (const name of await names(folder)) await chown(join(folder, '2026', name), 0, 0);
     },
     finds: [
@@ -84,7 +84,7 @@ beforeAll(async () => {
     ['2026', PICTURES],
   ] as const)
     for (let index = 0; index < count; index++) {
-      const file = `${uploads}/${year}/picture-${index}.jpg`;
+      const file = `${uploads}/${year}/picture-${index}.dng`;
       await shop.write(file, 'picture'.repeat(100), daysAgo(20));
       await chown(join(shop.path, file), 33, 33);
     }

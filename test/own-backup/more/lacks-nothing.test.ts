@@ -122,12 +122,11 @@ describe('files', needs('root'), () => {
       name: string,
       change: (data: string) => Promise<unknown>,
       restore: object = { uploads: files },
-      service: object = web,
     ) => {
       await shop.write(`srv/${name}/data/page.txt`, 'a page');
       await change(join(shop.path, `srv/${name}/data`));
       const expected = [{ command: 'cat /data/page.txt', in: 'web', contains: 'a page' }];
-      return drillOf(name, { web: service }, { restore, expect: expected } as BackupDrillInput);
+      return drillOf(name, { web }, { restore, expect: expected } as BackupDrillInput);
     };
     const own = (data: string) => execa('chown', ['-R', '1000:1000', data]);
     const asRoot = (data: string) => chown(data, 0, 0);
@@ -135,12 +134,7 @@ describe('files', needs('root'), () => {
       own: await drill('own', own),
       root: await drill('root', asRoot),
       inside: await drill('inside', (data) => chown(data, 1000, 1000)),
-      read: await drill(
-        'read',
-        asRoot,
-        { uploads: { ...files, 'read-only': true } },
-        { ...web, deploy: { mode: 'global' } },
-      ),
+      read: await drill('read', asRoot, { uploads: { ...files, 'read-only': true } }),
       sqlite: await drill(
         'sqlite',
         (data) => execa('sqlite3', [join(data, 'db'), 'CREATE TABLE notes AS SELECT 1']),
@@ -196,10 +190,5 @@ describe('files', needs('root'), () => {
     ],
   ])('%s', ([, name, verdict, finding]) => {
     expectVerdict(reports[name] as Report, verdict, finding);
-  });
-
-  test('of a global service are proven for one node', () => {
-    const check = reports['read']?.checks.find(({ name }) => name === 'uploads: each replica has its data');
-    expect(check).toMatchObject({ result: 'unproven', required: false });
   });
 });

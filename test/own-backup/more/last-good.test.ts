@@ -17,7 +17,7 @@ test('goes back past every loss', needs('restic'), async () => {
   await shop.writeImages();
   const uploads = 'srv/volumes/shop_uploads/_data';
   for (let index = 0; index < 300; index++)
-    await shop.write(`${uploads}/2026/picture-${index}.jpg`, 'picture', daysAgo(20));
+    await shop.write(`${uploads}/2026/picture-${index}.dng`, 'picture', daysAgo(20));
   await shop.write('srv/dumps/roles.sql', ROLES, daysAgo(20));
   // The rows of a table are gone since yesterday, and the pictures since today.
   for (let day = 6; day >= 1; day--) {
@@ -51,7 +51,7 @@ test('skips no backup of the same day', needs('restic'), async () => {
     if (hours === 2) await rm(join(shop.path, uploads, '2026'), { recursive: true });
     else
       for (let index = 0; index < 100; index++)
-        await shop.write(`${uploads}/2026/${hours}-${index}.jpg`, 'picture', daysAgo(hours / 24));
+        await shop.write(`${uploads}/2026/${hours}-${index}.dng`, 'picture', daysAgo(hours / 24));
     await shop.write(`${uploads}/index.html`, 'shop', daysAgo(20));
     await shop.backUp({ at: hours === 4 ? last : daysAgo(hours / 24) });
   }

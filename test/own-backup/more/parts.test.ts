@@ -30,7 +30,7 @@ const reports = (): string[] => ['--reports', join(shop.path, 'reports')];
 const writeDrill = (changes: Partial<BackupDrillInput> = {}): Promise<string> =>
   shop.writeDrill('photos', {
     restore: { photos: { files: join(shop.data, 'photos'), part: '1MB', always: ['config'] } },
-    expect: [PAGE, { files: 'photos/**/*.jpg', 'at-least': 20 }],
+    expect: [PAGE, { files: 'photos/**/*.dng', 'at-least': 20 }],
     rto: '10m',
     ...changes,
   });
@@ -53,7 +53,7 @@ beforeAll(async () => {
   await shop.write('deploy/shop.yml', stringify({ services: { web }, volumes: { photos: {} } }));
   const add = async (year: number) => {
     for (let index = 0; index < 10; index++)
-      await shop.write(`srv/photos/${year}/${index}.jpg`, randomBytes(100_000), daysAgo(9));
+      await shop.write(`srv/photos/${year}/${index}.dng`, randomBytes(100_000), daysAgo(9));
   };
   await add(2026);
   await shop.backUp({ at: daysAgo(1.3) });
@@ -91,7 +91,7 @@ test('the first night restores a third, counts all files, and names what never w
 });
 
 test('an answer that may need an absent file proves nothing, and says so', async () => {
-  await writeDrill({ expect: [PAGE, { http: ':8080/2024/1.jpg' }] });
+  await writeDrill({ expect: [PAGE, { http: ':8080/2024/1.dng' }] });
   expectVerdict(await night(), 'inconclusive', {
     code: 'expectation-may-need-other-part',
     params: { result: expect.stringContaining('404') },

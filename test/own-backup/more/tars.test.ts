@@ -25,7 +25,7 @@ async function writeNights(to: string, numbers: readonly number[]): Promise<void
     const at = daysAgo(numbers.length - index - 0.9);
     await rm(join(shop.path, 'uploads'), { recursive: true, force: true });
     for (let number = 1; number <= pictures; number++)
-      await shop.write(`uploads/2026/${number}.jpg`, 'photo');
+      await shop.write(`uploads/2026/${number}.dng`, 'photo');
     const tar = join(shop.path, to, `shop-${at.toISOString().slice(0, 10)}`, 'uploads.tar.gz');
     await mkdir(join(tar, '..'), { recursive: true });
     await execa('tar', ['-czf', tar, 'uploads'], { cwd: shop.path });
@@ -44,7 +44,7 @@ beforeAll(async () => {
     stack: { shop: '../deploy/web.yml' },
     from: { directory: `../${from}` },
     restore: { uploads: { files } },
-    expect: [{ command: `cat /dev/null $(find ${find} -name 1.jpg)`, in: 'web', contains: 'photo' }],
+    expect: [{ command: `cat /dev/null $(find ${find} -name 1.dng)`, in: 'web', contains: 'photo' }],
   });
   const tar = '/shop-*/uploads.tar.gz';
   reports = await runDrills({

@@ -130,6 +130,7 @@ test.for(['#.gif', '#.gif.locked'])(
 
 test.for([
   [2, 'pass'],
+  [3, 'unproven'],
   [12, 'unproven'],
 ] as const)(
   'judges %i encrypted pictures beside 40 good ones in a first night',
@@ -140,3 +141,12 @@ test.for([
     expect(await night()).toMatchObject({ result });
   },
 );
+
+test.for([
+  [5, 'open'],
+  [6, 'unproven'],
+] as const)('judges %i pictures that are all plain text', async ([files, result], context) => {
+  const { add, night } = await openUploads(context);
+  await add(named('#.gif', files), () => 'version https://git-lfs.github.com/spec/v1');
+  expect(await night()).toMatchObject({ result, reasons: [{ code: 'file-format-unrecognised' }] });
+});

@@ -31,6 +31,8 @@ ALTER ROLE shop WITH SUPERUSER INHERIT CREATEROLE CREATEDB LOGIN REPLICATION BYP
 --
 `;
 /** Of the shop, as docker names the folder of its volume. */
+/** One pixel. A drill doubts pictures that have no known format. */
+const PICTURE = 'R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
 const UPLOADS = '/var/lib/docker/volumes/shop_uploads/_data';
 
 export class SampleProject implements AsyncDisposable {
@@ -77,7 +79,7 @@ export class SampleProject implements AsyncDisposable {
       # Only for this command, /var/lib has nothing but the volume.
       mount -t tmpfs tmpfs /var/lib
       mkdir -p ${UPLOADS}
-      for picture in $(seq ${40 + age}); do echo "picture $picture" >${UPLOADS}/$picture.jpg; done
+      for picture in $(seq ${40 + age}); do echo ${PICTURE} | base64 -d >${UPLOADS}/$picture.jpg; done
       chown -R 1000:1000 ${UPLOADS}
       [ ! -e /srv/manifest.json.gz ] || mv /srv/manifest.json.gz /srv/dumps/
       touch -d '${at.toISOString()}' /srv/dumps/*

@@ -100,7 +100,8 @@ export async function readPast(
     async conclude(judged) {
       if (isUpgrade) return observe(judged);
       const isAbsent = (name: string): boolean => !judged.findings.some(({ thing }) => thing === name);
-      const sound = judged.sound ?? (isComplete && judged.compared > 0 ? acceptedOnce.filter(isAbsent) : []);
+      const over = isComplete && judged.compared > 0 ? acceptedOnce.filter(isAbsent) : [];
+      const sound = [...(judged.sound ?? []), ...over];
       if (file !== undefined && isAside !== true)
         await rememberCheckNight(file, subject, toNight({ ...judged, sound }));
       return observe(judged, (thing) => acceptCommand(drill, thing, reports));

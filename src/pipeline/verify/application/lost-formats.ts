@@ -1,5 +1,6 @@
 // Finds files whose format an earlier drill recognised, and this one does not: ransomware leaves such files.
 import { singularOf } from '../../../support/count.ts';
+import { FEW } from '../trends/series.ts';
 import type { Finding, Past, Usual } from './findings.ts';
 import type { FormatSample, FormatsRead, TrackedFile } from './formats/read-formats.ts';
 import { found } from './wording/files.ts';
@@ -131,7 +132,7 @@ export const unreadableIn = (folder: string) => ({
  * that encrypt uploads. There, an acceptance covers new uploads too: `judgeLostFormats` still watches the readable files.
  */
 export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): Finding[] =>
-  Object.entries(sample.named).flatMap(([kind, { all, unrecognised }]) => {
+  Object.entries(sample.named).flatMap(([kind, { all, unrecognised, random }]) => {
     const isMost = unrecognised * 2 > all;
     // A stray file among many good ones says nothing about the folder.
     const tolerated = isMost
@@ -140,7 +141,7 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
     if (unrecognised <= tolerated) return [];
     return {
       ...(isMost ? { thing: unreadableIn(name).most, coveredBy: 1 } : { thing: unreadableIn(name).some }),
-      is: 'doubt',
+      is: random > 0 || unrecognised > FEW ? 'doubt' : 'remark',
       number: unrecognised,
       ...found('file-format-unrecognised', {
         subject: name,

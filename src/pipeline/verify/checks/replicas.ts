@@ -15,7 +15,8 @@ export const replicasHaveData = (restored: RestoredStacks, context: CheckContext
     kind: 'replicas-have-data',
     subject,
     name: nameReplicasCheck(subject),
-    required: true,
+    // A real restore can't do better with one copy in the backup.
+    required: !context.isRealRestore,
     doesNotProve: '',
     covers: [],
     async observe() {
@@ -48,6 +49,7 @@ const findReplicated = ({ session, targets }: RestoredStacks) =>
       const service = stack.services.find(
         (one) =>
           !session.leftOut.has(one.fullName) &&
+          one.backsUp === undefined &&
           one.mounts.some(({ source, readOnly }) => source === volume.name && !readOnly) &&
           ((one.replicas > 1 && isPerTask(String(volume.fields['name']))) ||
             (!stack.project && isSpread(one))),

@@ -6,14 +6,14 @@ import type { Change, Contents } from '../../../model/contents.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { DatabasePair } from './databases.ts';
-import { judgeFailures } from './failures.ts';
+import { toDoubts } from './failures.ts';
 import { describeComparedCounts, found, WITHOUT_COUNT } from './wording/databases.ts';
 
 /** @param history shows how fast each table changes */
 export function judgeDatabases(
   pairs: readonly DatabasePair[],
   history: Remembered,
-  { usual = {}, settle }: Pick<Past, 'settle'> & Partial<Pick<Past, 'usual'>>,
+  { settle }: Pick<Past, 'settle'>,
 ): Judged {
   const unknown = pairs.flatMap((pair) => pair.unknown ?? []);
   const tables = pairs.flatMap(({ production, restored }) =>
@@ -22,15 +22,14 @@ export function judgeDatabases(
   const estimated = tables.filter((one) => one?.isEstimate ?? one?.isUnknown).length;
   const findings = pairs.flatMap((pair) => findMissing(pair, history[pair.name] ?? [])).map(settle);
   const compared = pairs.reduce((sum, pair) => sum + countCompared(pair), 0);
-  const failures = judgeFailures(pairs.flatMap(listFailures), { usual, settle });
   const remarks = pairs.flatMap((pair) => (pair.hasFailed ? [] : (pair.unknown ?? [])));
   return {
-    ...failures,
     findings: [
       ...findings,
-      ...failures.findings,
+      ...toDoubts(pairs.flatMap(listFailures)).map(settle),
       ...remarks.map((one): Finding => ({ ...one, thing: '', is: 'remark', number: 0 })),
     ],
+    usual: {},
     compared,
     ...(compared === 0
       ? notCheckedFor([unknown[0] ?? found('no-restored-table-in-manifest')])

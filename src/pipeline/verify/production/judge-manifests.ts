@@ -2,7 +2,7 @@
 import { nameOf } from '../../../project/compose/names.ts';
 import { findUnrecordedNodes } from '../../locate/manifests/judge.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
-import { judgeFailures } from './failures.ts';
+import { toDoubts } from './failures.ts';
 import type { Manifest } from './manifest/format.ts';
 import { matchMounts, type Restore } from './mounts.ts';
 import { matchProjects } from './projects.ts';
@@ -25,15 +25,11 @@ export function judgeManifests(
       is: isDumpAlone && !Object.hasOwn(past.usual, name) ? 'remark' : 'doubt',
       number: 1,
     }));
-  const failures = judgeFailures(isDumpAlone ? [] : listFailures(manifests, restore), past);
-  const known = [
-    ...stacks.map(({ name }) => name).filter((name) => Object.hasOwn(past.usual, name)),
-    ...matched,
-  ];
+  const failures = isDumpAlone ? [] : toDoubts(listFailures(manifests, restore));
   return {
-    findings: [...projects.map(past.settle), ...failures.findings],
-    usual: { ...Object.fromEntries(known.map((name) => [name, 'found'])), ...failures.usual },
-    sound: [...matched, ...failures.sound],
+    findings: [...projects, ...failures].map(past.settle),
+    usual: { ...past.usual, ...Object.fromEntries(matched.map((name) => [name, 'found'])) },
+    sound: matched,
     compared: matched.length,
     ...(matched.length > 0
       ? { detail: describeWritten(manifests) }

@@ -31,7 +31,7 @@ export interface FormatSample {
   readonly ids: readonly string[];
   /** Files whose extension promises a format, by its kind. */
   readonly named: Readonly<
-    Partial<Record<FileKind, { readonly all: number; readonly unrecognised: number }>>
+    Partial<Record<FileKind, Readonly<Record<'all' | 'unrecognised' | 'random', number>>>>
   >;
 }
 

@@ -52,9 +52,10 @@ def take_sample(listing: Listing) -> dict[str, object]:
     for path, look in looks.items():
         kind = next(filter(None, map(promised_kind, stems_of(path) if look == Appearance.RANDOM else [path])), None)
         if kind and look != Appearance.UNKNOWN:
-            counts = named.setdefault(name_of(kind), {"all": 0, "unrecognised": 0})
+            counts = named.setdefault(name_of(kind), {"all": 0, "unrecognised": 0, "random": 0})
             counts["all"] += 1
             counts["unrecognised"] += look != Appearance.RECOGNISED
+            counts["random"] += look == Appearance.RANDOM
     totals = Counter(looks.values())
     return {
         "weight": max(1, sum(1 for _ in listing.files()) / SAMPLED),

@@ -31,7 +31,7 @@ interface Recorded {
 }
 
 async function openShop() {
-  const [stack, nights] = [await readFiles({ 'shop.yml': SHOP }), await openNights()];
+  const [stack, nights] = [await readFiles({ 'shop.yml': SHOP }), await openNights('/production/manifest')];
   const drill = { restore: { uploads: { files: '/uploads' } }, from: { directory: '/backup' } };
   const targets = findTargets(drill, [stack]);
   const restore = {
