@@ -1307,7 +1307,7 @@ may-start-on-empty-volume:
       home: manager-1
       node: worker-1
       isBackup: false
-    text: "db has no placement constraint that keeps it with its data: after this failure, Swarm may start it on worker-1, where it gets an empty volume data (deploy/shop.yml, line 3)"
+    text: "db has no placement constraint that keeps it with its data: Swarm may start it on worker-1, where it gets an empty volume data (deploy/shop.yml, line 3)"
     advice: "Add a placement constraint that only one node meets to the service db (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
   - params:
       service: backup
@@ -1316,7 +1316,7 @@ may-start-on-empty-volume:
       home: manager-1
       node: worker-1
       isBackup: true
-    text: "backup has no placement constraint that keeps it with its data: after this failure, Swarm may start it on worker-1, where it backs up an empty volume data (deploy/shop.yml, line 3)"
+    text: "backup has no placement constraint that keeps it with its data: Swarm may start it on worker-1, where it backs up an empty volume data (deploy/shop.yml, line 3)"
     advice: "Add a placement constraint that only one node meets to the service backup (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
 metadata-changed:
   - params:
@@ -1710,6 +1710,33 @@ password-untested:
       total: 1
     text: the password hash of web has changed, and no variable or secret of a service has the password to test it
     advice: "Restore the accounts with their hashes. If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
+pinned-only-by-directory:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      volume: data
+      home: manager-1
+      node: worker-1
+      isBackup: false
+      directory: /srv/uploads
+    text: "db has no placement constraint that keeps it with its data: if /srv/uploads exists on several nodes, Swarm may start it on worker-1, where it gets an empty volume data (deploy/shop.yml, line 3)"
+    advice: "Add a placement constraint that only one node meets to the service db (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
+placement-not-tested:
+  - params:
+      shared:
+        - volume uploads
+      pins: []
+    text: the drill assumes that, in production, volume uploads is on shared storage
+  - params:
+      shared:
+        - volume uploads
+        - bind mount /srv/media
+      pins:
+        - constraints: node.labels.data == true
+          services:
+            - db
+            - backup
+    text: the drill assumes that, in production, volume uploads, bind mount /srv/media are on shared storage, and that only the node with the data meets `node.labels.data == true` (db, backup)
 port-not-listening:
   - subject: web
     params:
@@ -2674,6 +2701,15 @@ vault-shares-volume:
     params:
       volume: vault-data
     text: "m1: shares the volume vault-data with the vault"
+volume-above-data:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      path: /var/lib/postgresql/data
+      mount: volume db
+      mountedAt: /var/lib/postgresql
+    text: db mounts the volume db at /var/lib/postgresql instead of at /var/lib/postgresql/data, its image's VOLUME, so the data is in an anonymous volume, which a new container does not get (deploy/shop.yml, line 3)
+    advice: "Mount the volume db at /var/lib/postgresql/data in the service db. In production, first copy the data out of the running container: the next deployment starts empty"
 write-after-backup-missing:
   - params:
       id: order-42

@@ -10,19 +10,20 @@ import { MAIN } from '../support/program.ts';
 const { home, write } = await createJobProject();
 const TOKEN = 'orchid-upload-token';
 const idle = { image: 'python:3.13-slim', command: 'sleep infinity', init: true };
+const placement = { constraints: ['node.role == manager'] };
 let reports: Readonly<Record<'good' | 'hangs', Report>>;
 
 beforeAll(async () => {
   await write('token', TOKEN);
   await write('shop.yml', {
     services: {
-      web: { ...idle, volumes: ['data:/data'] },
+      web: { ...idle, volumes: ['data:/data'], deploy: { placement } },
       backup: {
         ...idle,
         command: 'cp -av /data /backups/monday',
         secrets: ['token'],
         volumes: ['data:/data:ro', 'backups:/backups'],
-        deploy: { replicas: 0 },
+        deploy: { replicas: 0, placement },
       },
       'backup-agent': { ...idle, volumes: ['backups:/backups'], deploy: { mode: 'global' } },
     },

@@ -74,6 +74,7 @@ const describe = ({ service, volume, home, others, isBackup }: Movable) => ({
 });
 
 const productionIsAlike = ({ shared, selected }: Placement): Check => ({
+  kind: 'production-placement',
   name: "production's nodes have the data",
   ruleFiles: RULE_FILES,
   required: false,

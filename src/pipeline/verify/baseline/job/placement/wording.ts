@@ -36,7 +36,7 @@ export const found = defineFindings({
         : []),
       ...(pins.length > 0 ? [`only the node with the data meets ${selections.join(', ')}`] : []),
     ];
-    return { text: `the drill can't know whether, in production, ${assumed.join(', and whether ')}` };
+    return { text: `the drill assumes that, in production, ${assumed.join(', and that ')}` };
   },
 
   'anonymous-volume-lost': ({ service, at, path }: OfService & { path: string }) => ({
