@@ -5,12 +5,14 @@ import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
 import { isFromBackup } from '../../project/drill-file/targets.ts';
 import { findUnused } from '../../pipeline/locate/unused.ts';
+import { joinWorkloads } from './join-workloads.ts';
 import { requireArrived } from './stored-arrival.ts';
 import { joinParts, listParts } from './stored-names.ts';
 import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 import { reportProduction } from '../../pipeline/verify/production/report-production.ts';
 
-const restoredFor = new WeakMap<StoredChecks, RestoredStacks>();
+/** For each `stack()` call, what has been restored of it. */
+const restoredFor = new WeakMap<StoredChecks, readonly RestoredStacks[]>();
 
 /** Adds none if the drill has made its backups itself: it compares with its baseline. @throws as `requireArrived` */
 export async function addStoredChecks(restored: RestoredStacks, drillFile: string): Promise<void> {
@@ -18,10 +20,27 @@ export async function addStoredChecks(restored: RestoredStacks, drillFile: strin
   await requireArrived(restored, drillFile);
   const checks = storedChecks.getStore();
   if (!checks) return;
-  const all = mergeRestores(restoredFor.get(checks), restored);
+  const earlier = restoredFor.get(checks) ?? [];
+  const same = earlier.find((one) => sharesStack(one, restored));
+  const all = [...earlier.filter((one) => !sharesStack(one, restored)), mergeRestores(same, restored)];
   restoredFor.set(checks, all);
-  checks.make = (context) => checksOfStored(all, context);
+  checks.make = async (context) => {
+    const joined = joinWorkloads(all);
+    const made: Check[] = [];
+    // The later ones may need the data of the earlier ones.
+    for (const one of joined)
+      made.push(
+        ...(await checksOfStored(one, {
+          ...context,
+          mayDestroy: context.mayDestroy && one === joined.at(-1),
+        })),
+      );
+    return made;
+  };
 }
+
+const sharesStack = (one: RestoredStacks, other: RestoredStacks): boolean =>
+  one.session.stacks.some(({ name }) => other.session.stacks.some((stack) => stack.name === name));
 
 /** A drill may restore the same stacks in several calls. */
 export function mergeRestores(first: RestoredStacks | undefined, last: RestoredStacks): RestoredStacks {
