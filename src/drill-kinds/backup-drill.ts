@@ -140,12 +140,13 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 
     // Before any node starts.
     ofMachine: () => findMachineNeeds(written, base, read.stacks),
-    check: async (onFound) => [
+    check: async (onFound, room) => [
       ...(await checkNeeds({
         ...read,
         options: findOptionsOf(read, opened.pop()),
         readExternals: (swarm) => readExternals(read, restorer, swarm),
         onFound,
+        room,
       })),
       ...(await restorer.check()),
       ...(await checkNumbers(file, drill)),

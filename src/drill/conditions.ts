@@ -40,6 +40,14 @@ export interface CheckedNeed {
   readonly isNotice?: true;
 }
 
+/** The disk on which the lab would have its data. */
+export interface Room {
+  /** In bytes. */
+  readonly free: number;
+  /** Whether the lab is on a Docker engine, to which a part goes through a folder of this machine. */
+  readonly isStaged: boolean;
+}
+
 /** What a drill needs of the machine that it is started on: the job of a CI system has a checkout, and nothing else. */
 export interface MachineNeeds {
   /** Packages of Debian and Ubuntu with the programs that read its backups. */
@@ -102,9 +110,10 @@ export interface Conditions {
    * Looks at what the drill needs from outside, without a lab and within seconds: a run begins with it.
    * @returns what was found, a line each
    * @param onFound gets what was found of a stored backup, which may be only a part
+   * @param room without it, disk space and time are not estimated: a run measures the disk itself
    * @throws DrillError `usage` for a mistake of the person who wrote the drill
    */
-  readonly check?: (onFound?: (found: unknown) => void) => Promise<readonly CheckedNeed[]>;
+  readonly check?: (onFound?: (found: unknown) => void, room?: Room) => Promise<readonly CheckedNeed[]>;
   /** What it needs of the machine that it is started on, for those who write its jobs. Default: nothing. */
   readonly ofMachine?: () => Promise<MachineNeeds>;
   /** Where the swarm takes the subnets of its overlay networks from. Default: Docker's own pool, 10.0.0.0/8. */

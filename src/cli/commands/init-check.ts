@@ -8,6 +8,11 @@ import { formatFinding } from './doctor.ts';
 import { checkDrill, describeMistake } from './validate.ts';
 import type { ManifestAdvice } from '../../model/production.ts';
 import type { FoundBackup } from '../../drill-kinds/stored-backup/restorer.ts';
+import { findRoom } from '../../drill-kinds/stored-backup/room.ts';
+import { previewChoice } from '../../lab/find-source.ts';
+import { once } from '../../support/once.ts';
+
+const chooseOnce = once(previewChoice);
 
 /** Returns a text for each thing that is not in order; undefined for a drill with a placeholder, which can't be checked yet. */
 export async function checkWritten(
@@ -20,7 +25,7 @@ export async function checkWritten(
     for (const drill of await loadDrills(toDrillFile(file))) {
       const { mistake, needs: own } = await checkDrill(
         { ...drill, plan: { ...drill.plan, images: [] } },
-        undefined,
+        { room: await findRoom(chooseOnce) },
         (found) => onFound(found as FoundBackup),
       );
       needs.push(...own, ...(mistake ? [describeMistake(mistake)] : []));

@@ -1,6 +1,6 @@
 // swarm-drill validate: looks at what drills of stored backups need, in seconds and without a lab.
 import { Command } from 'commander';
-import type { CheckedNeed } from '../../drill/conditions.ts';
+import type { CheckedNeed, Room } from '../../drill/conditions.ts';
 import type { Drill, Plan } from '../../drill/plan.ts';
 import { readLastResults } from '../../records/history/drill-history.ts';
 import type { Occurrence } from '../../records/history/past-run.ts';
@@ -8,10 +8,11 @@ import type { RestoreForecast } from '../../model/restore-forecast.ts';
 import { isNamed } from '../../lab/image/images.ts';
 import { checkImage } from '../../lab/named/check.ts';
 import type { ImageSource } from '../../lab/named/find.ts';
-import { findSource } from '../../lab/find-source.ts';
+import { findSource, previewChoice } from '../../lab/find-source.ts';
 import { formatSeconds } from '../../support/clock.ts';
 import { hintOf, reasonOf, shownOutput } from '../../support/errors.ts';
 import { checkStores } from '../../drill-kinds/scenario/declared-stores.ts';
+import { findRoom } from '../../drill-kinds/stored-backup/room.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { requireStartable, selectDrills } from '../../runner/select/drill-files.ts';
@@ -43,11 +44,13 @@ export const validateSubcommand = new Command('validate')
       () => [],
       (error: unknown) => findMistyped(drills, error),
     );
-    await using opened = await findSource();
+    const choice = await previewChoice();
+    await using opened = await findSource(choice);
+    const lab = { source: opened?.source, room: await findRoom(async () => choice) };
     const checked = await Promise.all(
       drills.map(async (drill, index) => {
         let backup: unknown;
-        const found = await checkDrill(drill, opened?.source, (one) => (backup = one));
+        const found = await checkDrill(drill, lab, (one) => (backup = one));
         const mistake = found.mistake ?? (await mistyped)[index];
         const restoreForecast =
           drill.plan.isRestorable && !mistake ? await forecastRestore(drill, backup) : undefined;
@@ -106,14 +109,20 @@ const withoutRepeatedAdvice = (
   ),
 });
 
+/** Where a run would get its images, and keep its data. */
+interface PlannedLab {
+  readonly source?: ImageSource | undefined;
+  readonly room: Room;
+}
+
 /** A mistake in one drill says nothing about the others: they are checked all the same. */
 export async function checkDrill(
   { name, plan, file, mistake }: Drill,
-  source: ImageSource | undefined,
+  lab: PlannedLab,
   onFound?: (found: unknown) => void,
 ) {
   const checked: readonly CheckedNeed[] | Error =
-    mistake ?? (await checkPlan(plan, file, source, onFound).catch((error: unknown) => error as Error));
+    mistake ?? (await checkPlan(plan, file, lab, onFound).catch((error: unknown) => error as Error));
   if (checked instanceof Error) return { name, needs: [], mistake: checked };
   const { inOwnWords = (text: string): string => text } = plan;
   return { name, needs: checked.map((need) => ({ ...need, subject: inOwnWords(need.subject) })) };
@@ -136,10 +145,10 @@ export const describeMistake = (mistake: Error): CheckedNeed => ({
 async function checkPlan(
   { check, images = [] }: Pick<Plan, 'check' | 'images'>,
   file: string,
-  source: ImageSource | undefined,
+  { source, room }: PlannedLab,
   onFound: ((found: unknown) => void) | undefined,
 ): Promise<CheckedNeed[]> {
-  const needs = [...((await check?.(onFound)) ?? []), ...(await checkStores(file))];
+  const needs = [...((await check?.(onFound, room)) ?? []), ...(await checkStores(file))];
   const ofImages = images.filter(isNamed).map(async (image): Promise<CheckedNeed> => {
     const { isThere, ...reply } = await checkImage(image, source);
     return { subject: `image ${image.name}`, state: isThere ? 'ok' : 'missing', ...reply };

@@ -1,6 +1,6 @@
 // Checks what a drill of a stored backup needs, before anything starts: compose files, values, the store, the disk.
 import { basename, relative } from 'node:path';
-import type { CheckedNeed } from '../../drill/conditions.ts';
+import type { CheckedNeed, Room } from '../../drill/conditions.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { parseImageName } from '../../lab/named/name.ts';
 import { NEWEST_FILE } from '../../sources/wording.ts';
@@ -26,7 +26,7 @@ import { findNamed } from '../../project/mounts/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from '../../pipeline/restore/swarm/file.ts';
 import { requireAccepted } from './read-drill.ts';
 import type { FoundBackup } from './restorer.ts';
-import { checkRoom, findRoom } from './room.ts';
+import { checkRoom } from './room.ts';
 import { formatRoughly } from '../../support/size.ts';
 import { FETCHED, isFetched, observe } from '../../pipeline/locate/check-store.ts';
 import { type FindOptions, findTarget, type StoredTarget } from '../../pipeline/locate/find-stored.ts';
@@ -55,6 +55,7 @@ export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly readExternals: (swarm: SwarmFile | undefined) => Promise<readonly unknown[]>;
   /** Gets the restore targets that were found without running `fetch`, and no secret values. */
   readonly onFound?: ((found: FoundBackup) => void) | undefined;
+  readonly room?: Room | undefined;
 }
 
 /** @throws DrillError `usage` for a name that no stack has, and for what Docker would refuse: nothing should start then */
@@ -114,7 +115,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...(manifests ? checkManifests(manifests, stacks) : []),
     ...(await checkCounts(found, request)),
     ...(await checkCopies(found, request)),
-    ...checkRoom(found, request, await findRoom()),
+    ...(request.room ? checkRoom(found, request, request.room) : []),
   ];
 }
 

@@ -1,12 +1,9 @@
 // Whether a drill fits on the disk and into a night, before it starts, and which `part` would.
 import { existsSync } from 'node:fs';
-import { statfs } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import type { CheckedNeed } from '../../drill/conditions.ts';
-import { previewEngine } from '../../lab/choose-engine.ts';
+import type { CheckedNeed, Room } from '../../drill/conditions.ts';
 import type { LeastSpace } from '../../support/space/space-guard.ts';
 import type { NamedImage } from '../../lab/lab.ts';
-import { cacheDirectory } from '../../support/cache-directory.mjs';
+import { cachePlace, placeHere } from '../../support/space/places.ts';
 import { formatAge } from '../../support/clock.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
@@ -22,20 +19,13 @@ const IMAGES = { lab: 1.2e9, each: 0.6e9 };
 const BESIDES = 90;
 const NIGHT = 8 * 3600;
 
-export interface Room {
-  /** In bytes. */
-  readonly free: number;
-  /** Whether the lab is on a Docker engine, to which a part goes through a folder of this machine. */
-  readonly isStaged: boolean;
-}
+const DATA_ROOT = '/var/lib/docker';
 
-/** The embedded lab is in the cache. */
-export async function findRoom(): Promise<Room> {
-  const isStaged =
-    existsSync('/var/lib/docker') && (await previewEngine().catch(() => undefined))?.kind !== 'embedded';
-  let place = isStaged ? '/var/lib/docker' : cacheDirectory();
-  while (!existsSync(place)) place = dirname(place);
-  const { bavail, bsize } = await statfs(place);
+/** The embedded lab is in the cache. @param choose returns the engine of a run, and is called only if this machine has Docker */
+export async function findRoom(choose: () => Promise<{ readonly kind: string } | undefined>): Promise<Room> {
+  const isStaged = existsSync(DATA_ROOT) && (await choose())?.kind !== 'embedded';
+  const { bavail = 0, bsize = 0 } =
+    (isStaged ? placeHere('the data root', DATA_ROOT, '') : cachePlace()).read() ?? {};
   return { free: bavail * bsize, isStaged };
 }
 

@@ -36,6 +36,7 @@ const check = (fields: Partial<BackupDrillInput>, base = '/', stack = shop) => {
     leftOut: new Set(Object.keys(drill['leave-out'] ?? {}).map((name) => `shop_${name}`)),
     options: { base, rpo: drill.rpo, open: storesOf(base) },
     readExternals: async () => [],
+    room: { free: 1e12, isStaged: false },
   });
 };
 
