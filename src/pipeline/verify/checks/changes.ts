@@ -78,6 +78,7 @@ async function compareAll(
       production: production.get(of),
       inManifest: kindsIn(inManifest.get(of)),
       deletions: deletions.filter((one) => one.of === of),
+      isUpgrade: restored.found.ordinaryRuns !== undefined,
     };
     const {
       gone,

@@ -80,7 +80,9 @@ export async function countNights(
       const items = isKnown ? [item] : await listWithEarlier(one, before, own);
       if (target.kind === 'files') nights.push({ name, ...compareListings(items, now, ofBackup) });
       else {
-        nights.push({ name, ...compareSizes(items, now, ofBackup) });
+        // A dump that has become smaller is measured until that is accepted, or it is as large as before.
+        const isOpen = known[name]?.at(-1)?.losses?.some((loss) => loss.name === DUMP) ?? false;
+        nights.push({ name, ...compareSizes(items, now, ofBackup, isOpen) });
         if (mayDestroy && items.length > 1 && hasMoreThanSize(now))
           dumps.push({ one: { ...one, target }, items: items.slice(1) });
       }
@@ -170,11 +172,17 @@ export const withSmallerCounted = (before: readonly Contents[], now: Contents): 
     : before;
 
 /** How large the dumps are shows much of what is not known of those that no drill has loaded. */
-function compareSizes(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): ListedBackups {
+function compareSizes(
+  items: readonly StoredItem[],
+  now: Contents,
+  ofBackup: OfBackup,
+  isOpen: boolean,
+): ListedBackups {
   const sizeOf = ({ bytes }: StoredItem) => ({ bytes: { [DUMP]: bytes } });
   const [item, ...earlier] = items;
   return {
-    now: item && earlier.length > 0 ? { ...now, amounts: { ...now.amounts, ...sizeOf(item) } } : now,
+    now:
+      item && (isOpen || earlier.length > 0) ? { ...now, amounts: { ...now.amounts, ...sizeOf(item) } } : now,
     earlier: earlier.map((older) => ofBackup(older, { amounts: sizeOf(older), flaws: {} })),
   };
 }

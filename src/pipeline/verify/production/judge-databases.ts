@@ -2,6 +2,7 @@
 import { findingOfChange } from '../trends/change-finding.ts';
 import { compareWithProduction } from '../trends/production.ts';
 import type { Remembered } from '../trends/remembered.ts';
+import { BECAUSE } from '../trends/wording/because.ts';
 import type { Change, Contents } from '../../../model/contents.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
@@ -75,14 +76,16 @@ function findMissing(pair: DatabasePair, history: readonly Contents[]): Finding[
 
 const wholeLoss = (thing: string, loss: Worded): Finding => ({ ...loss, thing, is: 'fault', number: 1 });
 
-/** What is accepted is the missing share in percent, so an excluded table may grow. That share may double. */
+/** What is accepted is the missing share in percent, so an excluded table may grow. With an acceptance of 0.4.0, that share may double. */
 function toFinding(server: string, change: Change, now: Contents): Finding {
   const percent = change.before ? 100 * (1 - (change.now ?? 0) / change.before) : 100;
   return {
     ...findingOfChange(server, change, now),
     thing: `${server}/${change.name}`,
-    is: change.isLoss ? 'fault' : 'remark',
+    is: change.isDoubt ? 'doubt' : change.isLoss ? 'fault' : 'remark',
     number: percent,
-    coveredBy: percent / 2,
+    // An estimate drifts by a tenth.
+    coveredBy: change.because === BECAUSE.unconfirmedEstimate ? percent - 10 : percent,
+    coveredInRelease: percent / 2,
   };
 }

@@ -111,14 +111,14 @@ function summarise(all: readonly Difference[], isOpen: (one: Difference) => bool
 
 const EXCLUSIONS: readonly Difference['cause'][] = ['directory', 'key', 'kind', 'symlink', 'type', 'access'];
 
-/** An accepted exclusion may grow without limit. Any other accepted difference may double. */
+/** An acceptance covers as many files. One of 0.4.0 covers an exclusion of any size, and twice any other difference. */
 function identify({ cause, id, pattern, files }: Difference, mount: string): Omit<Finding, keyof Worded> {
   const hasPublicName = (cause === 'directory' || cause === 'key') && !pattern.includes('/');
   return {
     thing: hasPublicName ? inMount(mount, pattern) : `${mount}@${sha256(id).slice(0, 8)}`,
     is: cause === 'maybe-zeros' || cause === 'most' ? 'doubt' : 'fault',
     number: Math.max(1, files),
-    coveredBy: EXCLUSIONS.includes(cause) ? 1 : files / 2,
+    coveredInRelease: EXCLUSIONS.includes(cause) ? 1 : files / 2,
   };
 }
 

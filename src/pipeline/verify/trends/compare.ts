@@ -65,12 +65,14 @@ function findMissing(known: readonly Known[], now: Contents, accepted: readonly 
     findFewer(kind, known, now, accepted),
   );
   const tables = amounts.filter(({ kind, now: left }) => kind === 'tables' && left === null);
-  // What belongs to a table that is gone itself is not listed; nor are the bytes of a folder that lost files.
+  // What belongs to a table that is gone is not listed; nor are the bytes of a folder that lost files, or of a dump that lost rows.
   const own = changed.filter(({ name }) => !tables.some((table) => name.endsWith(` of ${table.name}`)));
-  const hasLostFiles = (name: string) => amounts.some((one) => one.kind === 'folders' && one.name === name);
-  const rest = amounts.filter(
-    (one) => !tables.includes(one) && !(one.kind === 'bytes' && hasLostFiles(one.name)),
-  );
+  const isConsequence = ({ kind, name, isDoubt }: Change): boolean =>
+    kind === 'bytes' &&
+    amounts.some((one) =>
+      name === DUMP ? isDoubt && one.kind === 'tables' : one.kind === 'folders' && one.name === name,
+    );
+  const rest = amounts.filter((one) => !tables.includes(one) && !isConsequence(one));
 
   // A definition that was missing and is back is not new.
   const hasNew = hashes.size > 0 && Object.keys(now.definitions ?? {}).some((name) => !hashes.has(name));

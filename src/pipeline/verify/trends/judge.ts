@@ -3,7 +3,7 @@ import type { Observation } from '../../../model/check.ts';
 import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
 import { type Finding, withAdvice } from '../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../model/observation.ts';
-import { isFromRelease, matchesPattern } from './accepted.ts';
+import { matchesPattern } from './accepted.ts';
 import { describeChanges, type ListedChange } from './change-facts.ts';
 import { isOfOneObject } from './change-finding.ts';
 import { compareContents, partMissing } from './compare.ts';
@@ -90,14 +90,13 @@ export const kindsIn = (production: Production | undefined): string[] => [
   ...(production?.definitions ? ['definitions'] : []),
 ];
 
-/** What a backup leaves out on purpose is missing next to production each night. */
-function coversShortfall(consent: Accepted, change: Change): boolean {
-  if (!consent.ofProduction || consent.kind !== change.kind) return false;
-  if (consent.recurring !== undefined) return matchesPattern(consent.recurring, change.name);
-  return (
-    consent.name === change.name &&
-    partMissing(change) <= partMissing(consent) * (isFromRelease(consent) ? 2 : 1)
-  );
+/** What a backup leaves out on purpose is missing next to production each night, until one has it again. */
+function coversShortfall(consent: Accepted, change: Change, before: readonly Contents[]): boolean {
+  const { ofProduction, kind, name, once, recurring, takenAt } = consent;
+  if (!ofProduction || kind !== change.kind) return false;
+  if (recurring !== undefined) return matchesPattern(recurring, change.name);
+  const isOver = once && before.some((one) => one.takenAt > takenAt && !one.belowProduction?.includes(name));
+  return name === change.name && !isOver && partMissing(change) <= partMissing(consent) * (once ? 1 : 2);
 }
 
 /** Losses first. */
@@ -106,7 +105,7 @@ export function listChanges(compared: Compared): Change[] {
   const own = accepted.filter((one) => one.of === of);
   const shortfalls = findShortfalls(compared).filter(({ isLoss }) => isLoss);
   const missing = shortfalls.filter(
-    (one) => !inManifest.includes(one.kind) && !own.some((consent) => coversShortfall(consent, one)),
+    (one) => !inManifest.includes(one.kind) && !own.some((consent) => coversShortfall(consent, one, before)),
   );
   const fallen = compareContents(before, now, own).filter((change) => !has(missing, change));
   /** A shortfall stands for the fall, unless production's number is an estimate, or has halved as well. */

@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import type { Report } from '../../../../src/pipeline/report/schema.ts';
 import { expectVerdict } from '../../../support/expected-finding.ts';
 import { needs } from '../../../support/needs.ts';
+import { MAIN } from '../../../support/program.ts';
 import { replaceIn } from '../../support/damages.ts';
 import { initDrill, runDrill } from '../../support/drill.ts';
 import { record, repositoryOf } from './record.ts';
@@ -14,13 +16,27 @@ import { NIGHTS, RESTIC_PASSWORD, type Scenario } from './scenario.ts';
 export function testWithManifest(scenario: Scenario): void {
   const options = needs('root', 'restic');
 
-  test('raises no false alarm while users write and delete, and its clean-up jobs run', options, async () => {
-    const drill = await openProject(scenario);
-    for (let night = 1; night <= (scenario.nights ?? NIGHTS); night++) {
-      const { outcome } = await drill(`night-${night}`);
-      expect.soft(outcome, `night ${night}`).toMatch(/^recovered: .*(?<!not )compared with production/);
-    }
-  });
+  test(
+    'needs at most one `accept` while users write and delete, and its clean-up jobs run',
+    options,
+    async () => {
+      const drill = await openProject(scenario);
+      let hasAccepted = false;
+      for (let night = 1; night <= (scenario.nights ?? NIGHTS); night++) {
+        const { report, accept, ...first } = await drill(`night-${night}`);
+        let { outcome } = first;
+        // A clean-up job may remove most of a table or directory. The owner decides that once.
+        const things = listFallen(report);
+        if (report.verdict === 'inconclusive' && things.length > 0 && !hasAccepted) {
+          process.stderr.write(`${scenario.name}, night ${night}: accept ${things.join(' ')} --recurring\n`);
+          hasAccepted = true;
+          await accept(things);
+          ({ outcome } = await drill(`night-${night}`));
+        }
+        expect.soft(outcome, `night ${night}`).toMatch(/^recovered: .*(?<!not )compared with production/);
+      }
+    },
+  );
 
   for (const [title, fault] of Object.entries(scenario.faults))
     test(`is red on a first night with ${title}`, options, async () => {
@@ -33,6 +49,12 @@ export function testWithManifest(scenario: Scenario): void {
       expect(json).not.toContain(fault.path);
     });
 }
+
+/** Returns what the `accept` commands of the comparison with earlier backups name. */
+const listFallen = ({ checks }: Report): string[] =>
+  checks
+    .flatMap(({ kind, findings = [] }) => (kind === 'has-all' ? findings : []))
+    .flatMap(({ accept = '' }) => / accept \S+ '?(.+?)'? --because/.exec(accept)?.[1] ?? []);
 
 /** Returns a function that drills a recorded repository, and runs `init` on the first one. A failed test keeps the project and its logs. */
 async function openProject(scenario: Scenario, { hasExpectations = true } = {}) {
@@ -65,6 +87,12 @@ async function openProject(scenario: Scenario, { hasExpectations = true } = {}) 
     const result = await runDrill(project, scenario.name, '--in-full', log);
     await writeFile(join(home, `${repository}.log`), result.output);
     if (process.env['SHOW']) process.stderr.write(`${repository}:\n${result.output}\n`);
-    return { ...result, inFull: await readFile(log, 'utf8') };
+    const accept = (things: readonly string[]) =>
+      execa(
+        process.execPath,
+        [MAIN, 'accept', scenario.name, ...things, '--recurring', '--because', 'cleaned up'],
+        { cwd: project },
+      );
+    return { ...result, accept, inFull: await readFile(log, 'utf8') };
   };
 }
