@@ -90,6 +90,8 @@ export interface NamedImage {
   readonly built?: { readonly mayBePulled: boolean };
   /** Whether the drill can start without it: it builds the image then, or needs it only for such a build. Default false. */
   readonly isOptional?: boolean;
+  /** Whether no substitute may take its place, even if no registry answers. Default false. */
+  readonly isExact?: boolean;
 }
 
 /** An image that is pulled, or built from Debian packages if no registry is available. */

@@ -42,13 +42,16 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
 
 /**
  * Nothing has to be pulled or built for drills that all lack an image. What a registry refuses is a result of the drill, which then runs.
+ * So is the lack of an image that `--image` asks about.
  * @throws DrillError `no-image` with the images that the drills lack
  */
 export function requireOneWithImages(drills: readonly Drill[], missingImages: readonly MissingImage[]): void {
   const isLacking = ({ plan: { images = [] } }: Drill): boolean =>
     images.some(
       (image) =>
-        isNamed(image) && missingImages.some(({ name, blame }) => name === image.name && blame !== 'finding'),
+        isNamed(image) &&
+        image.isExact !== true &&
+        missingImages.some(({ name, blame }) => name === image.name && blame !== 'finding'),
     );
   if (drills.every(isLacking))
     requireImages(

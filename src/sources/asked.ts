@@ -19,3 +19,13 @@ export function askForImages(others: OtherImages = {}): void {
 }
 
 export const askedImages = (): OtherImages => images;
+
+let imageOfDumps: string | undefined;
+
+/** @param image of the server, for the dumps on the command line */
+export function askForImageOfDumps(image: string | undefined): void {
+  imageOfDumps = image;
+}
+
+export const isAskedImage = (image: string): boolean =>
+  image === imageOfDumps || Object.values(images).includes(image);

@@ -80,11 +80,19 @@ test('extensions that a plain server lacks are named, with the image that has th
   expect(failure?.hint).toContain('supabase/postgres');
 });
 
-test('a dump without comments needs --image, and is recovered with it', async () => {
+test('a dump without comments needs an image, and gets no substitute for that of --image', async () => {
   expect(await project.swarmDrill('run', 'supabase-cli.sql')).toEqual({
     exitCode: 64,
     output: expect.stringContaining('--image'),
   });
-  const run = await project.swarmDrill('run', 'supabase-cli.sql', '--image', 'postgres:17');
+  expect(await project.swarmDrill('run', 'supabase-cli.sql', '--image', 'postgres:17', '--offline')).toEqual({
+    exitCode: 2,
+    output: expect.stringContaining('never substituted'),
+  });
+  await project.write(
+    'drills/cli.drill.yml',
+    `from: { directory: .. }\nrestore: { db: { postgres: /supabase-cli.sql, image: 'postgres:17' } }\nunused: { '/*': other tests }\n`,
+  );
+  const run = await project.swarmDrill('run', 'cli');
   expect(run).toEqual({ exitCode: 0, output: expect.stringContaining('anon, authenticated, service_role') });
 });

@@ -50,7 +50,7 @@ beforeAll(async () => {
     images: [
       { name: `${DB}@${DIGEST}`, archives: [archive] },
       { name: 'clock', archives: [archive] },
-      { name: `${gone}/library/postgres:15-alpine` },
+      { name: `${gone}/library/postgres:17-alpine` },
       { name: `${gone}/shop/web:1` },
     ],
   });
@@ -68,7 +68,7 @@ test('starts services by the names of the compose file', async () => {
       db: { image: DB, environment: { POSTGRES_PASSWORD: 'test' } },
       clock: { image: 'clock' },
       'stand-in': {
-        image: `${gone}/library/postgres:15-alpine`,
+        image: `${gone}/library/postgres:17-alpine`,
         environment: { POSTGRES_PASSWORD: 'test' },
       },
     },
@@ -100,8 +100,8 @@ test('gives nodes the images with what these declare', async () => {
 test('says where each image is from, and which one is not the one of the user', () => {
   const sources = Object.fromEntries(lab.images.map(({ role, source }) => [role, source]));
   expect(sources[DB]).toMatch(/^archive .*shop\.tar, which keeps no digests: not compared with sha256:0+$/);
-  expect(sources[`${gone}/library/postgres:15-alpine`]).toMatch(
-    /^substitute image, because no registry answers: PostgreSQL 17 in place of the tag 15-alpine, Debian/,
+  expect(sources[`${gone}/library/postgres:17-alpine`]).toMatch(
+    /^substitute image, because no registry answers: PostgreSQL 17 in place of the tag 17-alpine, Debian/,
   );
 });
 

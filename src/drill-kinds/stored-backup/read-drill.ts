@@ -20,7 +20,7 @@ import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
 import { withAskedImages } from '../../project/drill-file/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../../pipeline/locate/backed-up/allowed.ts';
-import { askedBackup } from '../../sources/asked.ts';
+import { askedBackup, isAskedImage } from '../../sources/asked.ts';
 import { type FindOptions, storesOf } from '../../pipeline/locate/find-stored.ts';
 import { withServers } from './dump-alone.ts';
 
@@ -57,7 +57,9 @@ export async function readDrill(
   const targets = readTargets(drill, stacks);
   const knownStacks =
     runbook && !namesStacks(drill) ? await readBroughtStacks(runbook, base, read.env) : stacks;
-  const images = imagesOf({ ...read, stacks: knownStacks }, drill.images, base, drill.runbook?.pulls);
+  const images = imagesOf({ ...read, stacks: knownStacks }, drill.images, base, drill.runbook?.pulls).map(
+    (one) => (isAskedImage(one.name) ? { ...one, isExact: true } : one),
+  );
   return { ...read, stacks, file, base, drill, runbook, targets, knownStacks, images };
 }
 

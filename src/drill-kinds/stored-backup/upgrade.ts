@@ -2,11 +2,10 @@
 import { countDatabaseFile } from '../../databases/all.ts';
 import { isCountable } from '../../databases/recognise.ts';
 import { recoveryLimit } from '../../drill/rto.ts';
-import { isSubstituted } from '../../lab/named/stand-ins.ts';
 import type { Counted, Numbers } from '../../model/contents.ts';
 import type { MigrationFact } from '../../model/upgrade.ts';
 import { monotonic, roundToThousandths } from '../../support/clock.ts';
-import { DrillError, labFailure, reasonOf } from '../../support/errors.ts';
+import { DrillError, reasonOf } from '../../support/errors.ts';
 import { currentSignal, reportFact, step } from '../../support/trace.ts';
 import { nameOf } from '../../project/compose/names.ts';
 import { findLine } from '../../project/drill-file/other-images.ts';
@@ -29,7 +28,6 @@ export async function restoreForUpgrade(
   restorer: Restorer,
   empty: Parameters<typeof restoreBackup>[2],
 ): Promise<RestoredStacks> {
-  requireRealImages(read, empty.swarm);
   let before: Pick<RestoredStacks, 'countedBefore' | 'releasedAt'> = {};
   const beforeStart = async (session: Session): Promise<void> => {
     await startServers(session, servicesToStart(session).filter(isCountable), recoveryLimit(read.drill.rto));
@@ -42,21 +40,6 @@ export async function restoreForUpgrade(
     throw pointToMount(error, read);
   });
   return { ...restored, ...before };
-}
-
-/** A substitute is another version than the one that the rehearsal is about. */
-function requireRealImages(read: ReadDrill, { lab }: Session['swarm']): void {
-  const { image } =
-    servicesToStart(read).find((one) => one.replaces !== undefined && isSubstituted(one.image, lab.images)) ??
-    {};
-  if (image !== undefined)
-    throw labFailure(
-      `the image ${image} could not be pulled, and a substitute says nothing about the upgrade`,
-      {
-        code: 'no-image',
-        hint: 'Run the rehearsal where the registry answers. Or write the image to a file with `docker save`, and list that file under `images` in the drill file.',
-      },
-    );
 }
 
 /** A new image may expect its data at another path, and say so. */

@@ -6,9 +6,16 @@ import { howToGet } from '../image/availability.ts';
 import { platformOf } from '../image/platform.ts';
 import type { NamedImage } from '../lab.ts';
 import { listArchive } from './archive.ts';
-import { findInArchive, type ImageSource, standInAfter, NOT_BUILT } from './find.ts';
+import {
+  findInArchive,
+  type ImageSource,
+  NOT_BUILT,
+  type Replaceable,
+  standInAfter,
+  whyNoStandIn,
+} from './find.ts';
 import { describeGone, HOW_TO_GET } from './missing.ts';
-import { type ImageName, parseImageName } from './name.ts';
+import { parseImageName } from './name.ts';
 import { pullFailure } from './pull-failure.ts';
 import { movedTag, readDigest } from './skopeo.ts';
 import { hostSource } from './sources.ts';
@@ -25,7 +32,7 @@ interface Reply {
  * @throws DrillError `usage` for an invalid name
  */
 export async function checkImage(
-  { name: written, archives = [], built, isOptional = false, platform }: NamedImage,
+  { name: written, archives = [], built, isOptional = false, isExact = false, platform }: NamedImage,
   source?: ImageSource,
 ): Promise<Reply> {
   const name = parseImageName(written, platform);
@@ -42,7 +49,7 @@ export async function checkImage(
   const { detail, ...reply } =
     built?.mayBePulled === false
       ? { isThere: false, detail: NOT_BUILT.reason, fix: NOT_BUILT.hint }
-      : await (source ? askEngine(name, source) : askRegistry(name));
+      : await (source ? askEngine({ name, isExact }, source) : askRegistry({ name, isExact }));
   if (built && isOptional && !reply.isThere) return { isThere: true, detail: BUILT_IN_LAB };
   if (isOptional && !reply.isThere)
     return {
@@ -55,7 +62,8 @@ export async function checkImage(
 const BUILT_IN_LAB =
   'will be built in the lab, without network access. If the build downloads something, run `docker compose build` on this machine first';
 
-async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
+async function askEngine(wanted: Replaceable, source: ImageSource): Promise<Reply> {
+  const { name } = wanted;
   const refusal = await source.ask?.(name);
   if (refusal === undefined) {
     if (!(await source.findBuilt(name))) return { isThere: true, detail: 'the engine will pull it' };
@@ -67,11 +75,16 @@ async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
   }
   const { reason, failure, reference } = refusal;
   return (
-    replacedAfter(name, failure) ?? { isThere: false, detail: reason, fix: howToGet(failure, [reference]) }
+    replacedAfter(wanted, failure) ?? {
+      isThere: false,
+      detail: reason + whyNoStandIn(wanted, failure),
+      fix: howToGet(failure, [reference]),
+    }
   );
 }
 
-async function askRegistry(name: ImageName): Promise<Reply> {
+async function askRegistry(wanted: Replaceable): Promise<Reply> {
+  const { name } = wanted;
   // Runs install it when they need it.
   if (!isOffline() && !(await hasSkopeo()))
     return { isThere: true, detail: 'will be looked up when the drill starts' };
@@ -80,7 +93,14 @@ async function askRegistry(name: ImageName): Promise<Reply> {
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
     const reason = reasonOf((await movedTag(name, error)) ?? error);
-    return replacedAfter(name, pullFailure(error)) ?? { isThere: false, detail: reason, fix: HOW_TO_GET };
+    const failure = pullFailure(error);
+    return (
+      replacedAfter(wanted, failure) ?? {
+        isThere: false,
+        detail: reason + whyNoStandIn(wanted, failure),
+        fix: HOW_TO_GET,
+      }
+    );
   }
 }
 

@@ -10,8 +10,9 @@ import type { ImageFact, ImageRecipe, LabFacts, MissingImage, NamedImage } from 
 import { type ArchivedImage, describeMissing } from './archive-index.ts';
 import { listArchive, streamImages } from './archive.ts';
 import { fullName, type ImageName, parseImageName } from './name.ts';
+import { isOffline } from './offline.ts';
 import { type PullFailure, pullFailure } from './pull-failure.ts';
-import { type StandIn, standInFor } from './stand-ins.ts';
+import { isSameMajor, type StandIn, standInFor } from './stand-ins.ts';
 import { progress } from '../progress.mjs';
 
 /** How to load images into the engine of a node. */
@@ -74,10 +75,10 @@ export async function findImages(
       if (built) return void loads.push(built);
       if (!one.mayBePulled) return lacks(one, reasons, NOT_BUILT);
       const refusal = await source.ask?.(one.name);
-      if (refusal === undefined || standInAfter(one.name, refusal.failure)) elsewhere.push({ one, reasons });
+      if (refusal === undefined || standInAfter(one, refusal.failure)) elsewhere.push({ one, reasons });
       else
         lacks(one, reasons, {
-          reason: refusal.reason,
+          reason: refusal.reason + whyNoStandIn(one, refusal.failure),
           blame: blameOfPull(refusal.failure),
           hint: howToGet(refusal.failure, [refusal.reference]),
         });
@@ -87,9 +88,10 @@ export async function findImages(
   await Promise.all(
     elsewhere.map(async ({ one, reasons }) => {
       try {
-        loads.push(await pullOrReplace(one.name, source));
+        loads.push(await pullOrReplace(one, source));
       } catch (error) {
-        lacks(one, reasons, { reason: reasonOf(error), blame: blameOf(error), hint: hintOf(error) });
+        const reason = reasonOf(error) + whyNoStandIn(one, pullFailure(error));
+        lacks(one, reasons, { reason, blame: blameOf(error), hint: hintOf(error) });
       }
     }),
   );
@@ -121,6 +123,7 @@ interface Wanted {
   readonly required: readonly string[];
   readonly isBuilt: boolean;
   readonly mayBePulled: boolean;
+  readonly isExact: boolean;
   readonly archives: readonly string[];
 }
 
@@ -129,7 +132,14 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
   const wanted = new Map<string, Wanted>();
   const missing: MissingImage[] = [];
   // Names with a digest first: those without one use the same image.
-  for (const { name: written, archives = [], built, isOptional = false, platform } of images.toSorted(
+  for (const {
+    name: written,
+    archives = [],
+    built,
+    isOptional = false,
+    isExact = false,
+    platform,
+  } of images.toSorted(
     (a, b) => Number(b.name.includes('@')) - Number(a.name.includes('@')) || a.name.localeCompare(b.name),
   ))
     try {
@@ -149,6 +159,7 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
         required: [...new Set([...(same?.required ?? []), ...(isOptional ? [] : [written])])],
         isBuilt: same?.isBuilt === true || built !== undefined,
         mayBePulled: same?.mayBePulled === true || built?.mayBePulled !== false,
+        isExact: same?.isExact === true || isExact,
         archives: [...new Set([...(same?.archives ?? []), ...archives])],
       });
     } catch (error) {
@@ -210,15 +221,33 @@ export function findInArchive(
   };
 }
 
+export type Replaceable = Pick<Wanted, 'name' | 'isExact'>;
+
 /** Only where no registry answers does something take an image's place; only root can build that. */
-export const standInAfter = (name: ImageName, failure: PullFailure): StandIn | undefined =>
+const candidateAfter = (name: ImageName, failure: PullFailure): StandIn | undefined =>
   failure === 'unreachable' && canBuildImages() ? standInFor(name) : undefined;
 
-async function pullOrReplace(name: ImageName, source: ImageSource): Promise<ImageLoad> {
+/** A registry that is down for one night must not change the version that the drill tests. */
+export function standInAfter({ name, isExact }: Replaceable, failure: PullFailure): StandIn | undefined {
+  const standIn = isExact ? undefined : candidateAfter(name, failure);
+  return standIn && (isOffline() || isSameMajor(standIn, name)) ? standIn : undefined;
+}
+
+/** Returns the suffix of the reason why an image is missing; empty unless the lab has a substitute that it may not use. */
+export function whyNoStandIn(wanted: Replaceable, failure: PullFailure): string {
+  const candidate = candidateAfter(wanted.name, failure);
+  if (!candidate || standInAfter(wanted, failure)) return '';
+  return wanted.isExact
+    ? '; an image that --image names is never substituted'
+    : `; with --offline, the drill would test ${candidate.software} instead`;
+}
+
+async function pullOrReplace(wanted: Replaceable, source: ImageSource): Promise<ImageLoad> {
+  const { name } = wanted;
   try {
     return await source.pull(name);
   } catch (error) {
-    const standIn = standInAfter(name, pullFailure(error));
+    const standIn = standInAfter(wanted, pullFailure(error));
     if (standIn === undefined) throw error;
     const { recipe, software, declares } = standIn;
     progress(
