@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { postgresImage } from '../../src/lab/image/recipes.ts';
 import { makeBackups } from '../stores/support/production.ts';
 import { IMAGES } from '../stores/support/servers.ts';
+import { expectVerdict } from '../support/expected-finding.ts';
 import { writeImageArchive } from '../support/image-archive.ts';
 import { openProject, outcome } from './support/project.ts';
 
@@ -52,7 +53,7 @@ const compose = (mount: string): string => `services:
 volumes: { db: {} }
 `;
 
-const drill = (kind: string, file: string): string => `${kind}: { shop: ../${file} }
+const drill = (kind: string, file: string, more = ''): string => `${kind}: { shop: ../${file} }
 images: ../images.tar
 from: { directory: ../dumps }
 restore:
@@ -60,7 +61,9 @@ restore:
 copies: { ../${file}: in git }
 expect:
   - { sql: select count(*) from orders, at-least: 4000 }
-`;
+${more}`;
+
+const ASKS_WEB = `  - { command: psql -tAc 'select count(*) from orders', in: web, at-least: 4000 }\n`;
 
 beforeAll(async () => {
   await writeImageArchive(
@@ -85,7 +88,8 @@ beforeAll(async () => {
   await project.write('old.yml', compose('/var/lib/postgresql/data'));
   await project.write('new.yml', compose('/var/lib/postgresql'));
   await project.write('drills/old.drill.yml', drill('compose', 'old.yml'));
-  await project.write('drills/new.drill.yml', drill('stack', 'new.yml'));
+  await project.write('drills/new.drill.yml', drill('stack', 'new.yml', ASKS_WEB));
+  await project.write('drills/unasked.drill.yml', drill('compose', 'old.yml'));
   await project.write('evidence.yml', `notify:\n  - { kind: ping, url-env: PING_URL }\n`);
   vi.stubEnv('PING_URL', `http://127.0.0.1:${(monitor.address() as AddressInfo).port}/ping`);
 });
@@ -122,6 +126,13 @@ test('Postgres 18 and a migration are green, with the tables before and after', 
   );
 });
 
+test('a new image that no expectation queries is inconclusive, with the line to add', async () => {
+  const { report, output } = await rehearse('unasked', 'web=shop-web:2');
+  expectVerdict(report, 'inconclusive', { code: 'upgraded-service-not-asked', subject: 'web' });
+  expect(output).toContain('in: web');
+  expect(output).not.toContain('To upgrade');
+});
+
 test('Postgres 18 with the mount path of 17 is not green, and the line is named', async () => {
   const { report, output, exitCode } = await rehearse('old', 'db=postgres:18');
   expect(exitCode, output).toBe(2);
@@ -138,7 +149,7 @@ test('a migration that fails on the data is not green, with its error and the li
 
 test('a substitute for the new image proves nothing', async () => {
   const { report } = await rehearse('old', 'db=postgres:19');
-  expect(outcome(report)).toMatch(/^inconclusive: .*postgres:19 could not be pulled/);
+  expect(outcome(report)).toMatch(/^inconclusive: .*postgres:19.*never substituted/);
 });
 
 test('rehearsals leave no history, evidence or proof, and send no ping', async () => {

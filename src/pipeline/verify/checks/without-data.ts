@@ -9,8 +9,8 @@ import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { nameOf } from '../../../project/compose/names.ts';
-import { runsSql } from '../../../databases/recognise.ts';
-import { servicesOf } from '../../deploy/session.ts';
+import { isCountable, runsSql } from '../../../databases/recognise.ts';
+import { servicesOf, servicesToStart } from '../../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
@@ -20,6 +20,7 @@ import type { CheckContext, RestoredStacks } from './restored.ts';
 import {
   ABOUT_NEEDS_DATA,
   ABOUT_SERVICES_ASKED,
+  ABOUT_UPGRADED_ASKED,
   describeAsked,
   describeProofs,
   describeWorthless,
@@ -39,9 +40,11 @@ export function needsData(
   restored: RestoredStacks,
   { drillFile, spare = async () => restored }: CheckContext,
 ): Check[] {
-  const { answers } = restored;
-  const hasResult = answers.length === 0 || answers.some(({ reply }) => !reply.holds);
-  if (hasResult) return [];
+  const { answers, session } = restored;
+  // A database server has shown with its counts that it reads the data.
+  const upgraded = servicesToStart(session).filter((one) => one.replaces !== undefined && !isCountable(one));
+  if (answers.some(({ reply }) => !reply.holds)) return [];
+  if (answers.length === 0) return upgraded.length > 0 ? [upgradedAsked(restored, upgraded, () => [])] : [];
   /** Names of the expectations that hold without any data; empty until the first check has asked. */
   let worthless: readonly string[] = [];
   const proofs = (): Answered[] =>
@@ -66,7 +69,7 @@ export function needsData(
         });
       },
     },
-    servicesAsked(restored, proofs),
+    upgraded.length > 0 ? upgradedAsked(restored, upgraded, proofs) : servicesAsked(restored, proofs),
   ];
 }
 
@@ -89,6 +92,34 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     // Where nothing was asked at all, the check before has the line for it.
     const proposal = proofs().length === 0 ? undefined : proposeLine(silent);
     return unproven(found('service-has-no-expectation', { services, proposal }));
+  },
+});
+
+/** A rehearsal is about these services, so it proves nothing until each has answered with the data. */
+const upgradedAsked = (
+  { session }: RestoredStacks,
+  upgraded: readonly ServiceFacts[],
+  proofs: () => readonly Answered[],
+): Check => ({
+  kind: 'services-asked',
+  ...ABOUT_UPGRADED_ASKED,
+  required: true,
+  covers: [],
+  async observe() {
+    const asked = proofs().flatMap(({ question }) => (question.onlyConnects ? [] : question.services));
+    const doubts = upgraded
+      .filter(({ fullName }) => !asked.some((one) => one.fullName === fullName))
+      .map((service) =>
+        found('upgraded-service-not-asked', {
+          subject: nameOf(service, session.stacks),
+          image: service.image,
+          proposal: proposeLine([service]),
+        }),
+      );
+    const { length: compared } = upgraded;
+    return doubts.length > 0
+      ? unproven(doubts)
+      : observed({ compared, differences: [], detail: describeAsked(compared) });
   },
 });
 

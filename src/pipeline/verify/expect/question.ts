@@ -15,6 +15,8 @@ export interface Question {
   readonly about: readonly string[];
   /** Whether it looks at files that the restore itself has put there: they are there, whether or not a service can use them. */
   readonly seesOnlyCopies?: boolean;
+  /** Whether it only connects to a port, which shows nothing of the data. */
+  readonly onlyConnects?: true;
   /** Entries of which only a part is there, if the answer may need another of their files. */
   readonly mayNeed?: readonly string[];
   ask(): Promise<Reply>;

@@ -167,6 +167,7 @@ function askPort({ tcp }: Of<'tcp'>, session: Session): Question {
   return {
     name: namePort(tcp),
     claim: claimPort(tcp),
+    onlyConnects: true,
     ...behind(endpoint, session),
     async ask() {
       await connectTo(session.swarm, endpoint);

@@ -63,12 +63,14 @@ const formatRows = (rows: number | null): string => (rows === null ? 'no table' 
 const describeLines = ({ images }: Upgrade): string =>
   images.map(({ service, at }) => `${service}${at === undefined ? '' : ` (${at})`}`).join(', ');
 
-/** Returns undefined for any other drill, and while a service or a page fails without changing the verdict. */
+/** Returns undefined for any other drill, and while a service fails, or was not queried, without changing the verdict. */
 export function adviseOnGreenUpgrade({ stored, checks }: Report): string | undefined {
   if (!stored?.upgrade) return undefined;
-  return checks.some((check) => isAfterMigration(check) && isUnresolved(check))
+  return checks.some(
+    (check) => (isAfterMigration(check) || isOfKind(check, 'services-asked')) && isUnresolved(check),
+  )
     ? undefined
-    : `The backup works with the new images. To upgrade, change the image of ${describeLines(stored.upgrade)}.`;
+    : `With the new images, the backup was restored and no check has failed. To upgrade, change the image of ${describeLines(stored.upgrade)}.`;
 }
 
 /** Returns undefined for any other drill, and for a check of the data before the migration. */

@@ -34,6 +34,10 @@ export const found = defineFindings({
       advice: proposal && adviseExpectation(proposal),
     };
   },
+  'upgraded-service-not-asked': (params: Proposing & { subject: string; image: string }) => ({
+    text: `nothing shows that ${params.image} can use the restored data, because no expectation that needs the data queries the service ${params.subject}`,
+    advice: adviseExpectation(params.proposal),
+  }),
   'only-sql-data-restored': () =>
     'does not apply, because all the restored files and dumps belong to SQL databases',
 });
@@ -52,6 +56,11 @@ export const describeWorthless = (name: string): string => `${name} holds withou
 export const ABOUT_SERVICES_ASKED: About = {
   name: 'each non-SQL service with restored data has an expectation',
   doesNotProve: 'that they can use all of it',
+};
+
+export const ABOUT_UPGRADED_ASKED: About = {
+  ...ABOUT_SERVICES_ASKED,
+  name: 'each service with a new image has an expectation',
 };
 
 export const describeAsked = (services: number): string => count(services, 'service');

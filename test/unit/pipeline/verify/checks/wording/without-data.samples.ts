@@ -24,5 +24,6 @@ export const samples: Samples<typeof found> = {
     },
     { services: ['web', 'queue'], proposal: undefined },
   ],
+  'upgraded-service-not-asked': [{ subject: 'web', image: 'shop/web:2', proposal }],
   'only-sql-data-restored': [],
 };
