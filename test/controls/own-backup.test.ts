@@ -379,6 +379,13 @@ const CONTROLS: readonly Control[] = [
     },
   ],
   [
+    'database-logins',
+    'lacking',
+    'a service has another password than its database account',
+    'unproven',
+    { code: 'database-password-refused', subject: 'web', params: { passwordIn: 'DATABASE_URL' } },
+  ],
+  [
     'no-new-database',
     'damaged',
     'the application creates another database than the dump was loaded into',

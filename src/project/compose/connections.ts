@@ -6,13 +6,15 @@ export interface Connection {
   readonly client: ServiceFacts;
   /** Undefined if the compose file does not say it. */
   readonly user: string | undefined;
+  /** The variable that has the password, or the file that such a variable names. Undefined if the compose file does not say it. */
+  readonly passwordIn: string | undefined;
   /** A job that makes dumps may name several. */
   readonly databases: readonly string[];
 }
 
 const SCHEMES = SQL_SERVERS.map(({ schemes }) => schemes.source).join('|');
 const ADDRESS = new RegExp(
-  String.raw`\b(?:${SCHEMES})[\w+]*://(?:(?<user>[^\s:@/]+)(?::[^\s/]*)?@)?(?<host>[\w.-]+)(?::\d+)?(?:/(?<database>[\w-]+))?`,
+  String.raw`\b(?:${SCHEMES})[\w+]*://(?:(?<user>[^\s:@/]+)(?::(?<password>[^\s/]*))?@)?(?<host>[\w.-]+)(?::\d+)?(?:/(?<database>[\w-]+))?`,
   'g',
 );
 const HOST = /^(?<prefix>.*?)(?:HOST(?:NAME)?|SERVER)$/i;
@@ -40,11 +42,18 @@ export function findConnections(server: ServiceFacts, services: readonly Service
 type IsServer = (host: string | undefined) => boolean;
 
 function inAddresses(client: ServiceFacts, isServer: IsServer): Connection[] {
-  const text = [client.run, ...Object.values(client.environment)].join('\n');
-  return [...text.matchAll(ADDRESS)].flatMap(({ groups: { user, host, database } = {} }) =>
-    isServer(host)
-      ? { client, user: isName(user) ? user : undefined, databases: [database].filter(isName) }
-      : [],
+  return [[undefined, client.run] as const, ...Object.entries(client.environment)].flatMap(
+    ([variable, text]) =>
+      [...text.matchAll(ADDRESS)].flatMap(({ groups: { user, password, host, database } = {} }) =>
+        isServer(host)
+          ? {
+              client,
+              user: isName(user) ? user : undefined,
+              passwordIn: password ? variable : undefined,
+              databases: [database].filter(isName),
+            }
+          : [],
+      ),
   );
 }
 
@@ -60,7 +69,14 @@ function inVariables(client: ServiceFacts, isServer: IsServer): Connection[] {
       endings.map((ending) => variables.get(prefix + ending)).find(Boolean);
     const user = first('USER', 'USERNAME');
     const databases = (first('DB', 'DATABASE', 'DBNAME', 'NAME', 'DATABASES', 'NAMES') ?? '').split(/[\s,]+/);
-    return { client, user: isName(user) ? user : undefined, databases: databases.filter(isName) };
+    const endings = ['PASSWORD', 'PASSWD', 'PASS', 'PWD'];
+    const file = first(...endings.map((ending) => `${ending}_FILE`));
+    const passwordIn = file?.startsWith('/')
+      ? file
+      : Object.entries(client.environment).find(
+          ([other, text]) => text !== '' && endings.some((ending) => other.toUpperCase() === prefix + ending),
+        )?.[0];
+    return { client, user: isName(user) ? user : undefined, passwordIn, databases: databases.filter(isName) };
   });
 }
 

@@ -54,7 +54,10 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     { expect: [PICTURE, { in: 'other', command: 'true' }] },
   ),
   runbook: {
-    files: { ...onlyFiles({ web: media }).files, 'restore.sh': RUNBOOK },
+    files: {
+      ...onlyFiles({ web: media, job: { image: PYTHON, command: 'true' } }).files,
+      'restore.sh': RUNBOOK,
+    },
     backup: SHOP.backup,
     drill: {
       restore: { '/srv/media': { files: '/media' } },

@@ -7,6 +7,7 @@ import { DrillError, reasonOf } from '../../../support/errors.ts';
 import { once } from '../../../support/once.ts';
 import { currentSignal, reportFact, step } from '../../../support/trace.ts';
 import type { RestoredApplication } from './application.ts';
+import { checkLogins } from './database-logins.ts';
 import { excusing, type Judged, notCheckedFor, type Past, readPast, type Remembering } from './findings.ts';
 import { judgeFolders, thingOf } from './folders-in-use.ts';
 import { checkFiles } from './judge-files.ts';
@@ -15,6 +16,7 @@ import { checkRows } from './rows/rows-find-files.ts';
 import { judgeAnswers, judgeServices } from './services/judge-services.ts';
 import { awaitStartUp, lookWithData, lookWithoutData } from './services/look.ts';
 import type { Seen } from './services/seen.ts';
+import { describePossibleCause } from './services/wording.ts';
 import { surveyFolders } from './survey.ts';
 import {
   APPLICATION_ANSWERS,
@@ -25,6 +27,7 @@ import {
   ROWS_FIND_FILES,
   SERVICES_RUN,
 } from './wording/checks.ts';
+import { DATABASE_LOGINS } from './wording/logins.ts';
 
 /** The checks of rows and files, which only read. The first of them starts all three, side by side. */
 export function checksOfData(application: RestoredApplication, memory: Remembering): Check[] {
@@ -117,15 +120,29 @@ export const checkOfDatabases = (
   required: true,
   covers: [],
   observe: once(async () => {
-    const [past, ofServices] = await Promise.all([
-      readPast('/databases', memory),
-      readPast('/services', memory),
-    ]);
-    return awaitStartUp(application, ofServices.usual)
+    const past = await readPast('/databases', memory);
+    return awaitServices(application, memory)
       .then(() => checkDatabases(application.session, loaded, past))
       .then(past.conclude, notMade);
   }),
 });
+
+export const checkOfLogins = (application: RestoredApplication, memory: Remembering): Check => ({
+  kind: 'database-logins',
+  ...DATABASE_LOGINS,
+  required: true,
+  covers: [],
+  observe: once(async () => {
+    const past = await readPast('/logins', memory);
+    return awaitServices(application, memory)
+      .then(() => checkLogins(application, past))
+      .then(past.conclude, notMade);
+  }),
+});
+
+/** Waits until the services have finished starting, as far as they can. */
+export const awaitServices = async (application: RestoredApplication, memory: Remembering): Promise<void> =>
+  awaitStartUp(application, (await readPast('/services', memory)).usual);
 
 /** What the drill itself can't do is never the fault of the backup. Only a server's refusal leaves the verdict as it is. */
 function notMade(error: unknown): Observation {
@@ -143,21 +160,41 @@ function failedItself(error: unknown): Observation {
 const onceAsStep = <T>(name: string, work: () => Promise<T>): (() => Promise<T>) =>
   once(() => step(name, work));
 
-/** The checks of services and pages. They come after all that reads the data: a request may change it, and a doubt empties the volumes. */
-export function checksOfServices(application: RestoredApplication, memory: Remembering): Check[] {
-  const judgeBoth = async () => {
+/**
+ * The checks of services and pages. They come after all that reads the data: a request may change it, and a doubt empties the volumes.
+ * @param findCause returns what is wrong with the drill, and may keep a service from working
+ * @returns also `look`, which has to be called before anything else empties the volumes
+ */
+export function checksOfServices(
+  restored: RestoredApplication,
+  memory: Remembering,
+  findCause: () => Promise<string | undefined>,
+): { readonly checks: Check[]; readonly look: () => Promise<unknown> } {
+  const look = onceAsStep('look at the services and their pages', async () => {
     const [ofServices, ofPages] = await Promise.all([
       readPast('/services', memory),
       readPast('/pages', memory),
     ]);
-    const looked = await lookWithData(application, { services: ofServices.usual, pages: ofPages.usual });
+    const cause = await findCause();
+    const looked = await lookWithData(restored, { services: ofServices.usual, pages: ofPages.usual });
+    return { ofServices, ofPages, cause, looked };
+  });
+  // Not repeated if it fails: the volumes are empty by then.
+  let last: ReturnType<typeof look> | undefined;
+  const judgeBoth = async () => {
+    const { ofServices, ofPages, cause, looked } = await (last ?? look());
+    const application = {
+      ...restored,
+      whatMayLack: (service: string) =>
+        (cause && describePossibleCause(cause)) ?? restored.whatMayLack(service),
+    };
     const lookAtEmpty = (doubtful: readonly Seen[]) =>
       lookWithoutData(application, [...new Set(doubtful.map(({ service }) => service))]);
     const services = await judgeServices(looked, { application, past: ofServices, lookAtEmpty });
     const answers = await judgeAnswers(looked, { application, past: ofPages, lookAtEmpty });
     return { services: await ofServices.conclude(services), answers: await ofPages.conclude(answers) };
   };
-  const all = onceAsStep('look at the services and their pages', () =>
+  const all = once(() =>
     judgeBoth().catch((error: unknown) => ({ services: failedItself(error), answers: failedItself(error) })),
   );
   const run: Check = {
@@ -174,5 +211,6 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
     covers: [],
     observe: async () => (await all()).answers,
   };
-  return [run, answer];
+  // The checks report its error.
+  return { checks: [run, answer], look: () => (last ??= look()).catch(() => undefined) };
 }

@@ -13,10 +13,11 @@ import { type Arrived, judgeMismatches } from '../../restore/files.ts';
 import { warningsOf } from '../../restore/load-dumps.ts';
 import type { RestoredEntry } from '../../restore/restored-data.ts';
 import { findBreaking } from '../../../project/compose/swarm-changes.ts';
+import { findWrongPassword } from './application.ts';
 import { unlessEmptyInProduction } from './empty-in-production.ts';
 import { provenByManifest } from './matches-production.ts';
 import { mayExplain } from './may-explain.ts';
-import type { RestoredStacks } from './restored.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
 import {
   aboutDump,
   aboutFiles,
@@ -48,10 +49,10 @@ export function checksOfRestore(restored: RestoredStacks): Check[] {
   ];
 }
 
-export const checksOfAnswers = (restored: RestoredStacks): Check[] =>
+export const checksOfAnswers = (restored: RestoredStacks, context: CheckContext): Check[] =>
   restored.answers.length === 0
     ? [nothingExpected(restored)]
-    : restored.answers.map((one) => answersAsExpected(one, restored));
+    : restored.answers.map((one) => answersAsExpected(one, restored, context));
 
 type Named = readonly [name: string, entry: RestoredEntry];
 
@@ -155,20 +156,30 @@ const recorded = ({ observation, ...rest }: Recorded): Check => ({
   observe: async () => observation,
 });
 
-function answersAsExpected(answer: Answered, restored: RestoredStacks): Check {
+function answersAsExpected(answer: Answered, restored: RestoredStacks, context: CheckContext): Check {
   const { name, claim } = answer.question;
   const outcome = outcomeOf(answer, restored.session);
   const doubt = findDoubt(answer, outcome, restored);
-  return recorded({
+  return {
     kind: 'expectation',
+    required: true,
     subject: name,
     name,
     claim,
     ...ABOUT_EXPECTATION,
     covers: [],
-    observation: doubt ? unproven(doubt) : judgeAnswer(answer, outcome),
-  });
+    async observe() {
+      const cause = isBroken(answer.reply) ? await findWrongPassword(restored, context) : undefined;
+      if (cause !== undefined)
+        return unproven(foundInAnswer('expectation-may-need-password', { ...outcome, cause }));
+      return doubt ? unproven(doubt) : judgeAnswer(answer, outcome);
+    },
+  };
 }
+
+/** A page that is not found, or a wrong number, is about the data. */
+const isBroken = ({ holds, missing, isServerError }: Answered['reply']): boolean =>
+  !holds && (missing !== undefined || isServerError === true);
 
 function outcomeOf({ question, reply }: Answered, { stacks }: Session): Outcome {
   const isServiceDown = reply.missing === 'service';
@@ -187,9 +198,7 @@ function findDoubt(
     return foundInAnswer('expectation-not-asked', { ...outcome, hint: reply.unasked });
   if (reply.holds) return undefined;
   const asked = question.services.map(({ fullName }) => fullName);
-  // A page that is not found, or a wrong number, is about the data.
-  const isBroken = reply.missing !== undefined || reply.isServerError === true;
-  const change = isBroken && findBreaking(session.stacks, asked);
+  const change = isBroken(reply) && findBreaking(session.stacks, asked);
   if (change)
     return foundInAnswer('expectation-may-need-compose', { ...outcome, swarmDifference: change.reason });
   // Another version of a database may not start with the user's files.

@@ -17,10 +17,17 @@ import type { RestoredStacks } from './restored.ts';
 /** How long services may wait for each other. */
 const START_LIMIT = minutes(3);
 
+const lastLooks = new WeakMap<RestoredStacks['state'], () => Promise<unknown>>();
+
+/** Registers what has to see the services with their data, if a check empties the volumes before its turn. */
+export const beforeEmptying = ({ state }: RestoredStacks, look: () => Promise<unknown>): void =>
+  void lastLooks.set(state, look);
+
 /** Starts the stacks again on empty volumes, in the order of a restore, unless they run there already. */
 export async function startEmpty(restored: RestoredStacks): Promise<Started> {
   const { session, targets, runbook, state, replaced } = restored;
   if (state.emptySince !== undefined) return { session, startedAt: state.emptySince };
+  await lastLooks.get(state)?.();
   if (runbook) await startWithoutData(session, runbook.broughtAlong);
   else {
     await emptyStacks(restored);
@@ -41,6 +48,7 @@ export async function emptyStacks({
   state,
   replaced,
 }: RestoredStacks): Promise<void> {
+  await lastLooks.get(state)?.();
   state.emptySince = undefined;
   const { swarm, stacks, addedVolumes } = session;
   await deploymentOf(session).hold();

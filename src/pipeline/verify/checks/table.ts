@@ -1,7 +1,7 @@
 // The one list of the checks of a restored backup. A drill file, a TypeScript drill and `swarm-drill restore` all run every row, in this
 // order, unless the row gives a reason for an exemption.
 import { DATABASE_RULES } from '../../../model/check-kinds.ts';
-import { dataCanBeUsed, noDatabaseIsNew, servicesWork } from './application.ts';
+import { dataCanBeUsed, noDatabaseIsNew, passwordsAreRight, servicesWork } from './application.ts';
 import { backupIsRecent } from './backup-age.ts';
 import { hasAllOfBefore } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
@@ -280,6 +280,19 @@ export const CHECKS: readonly CheckRow[] = [
     inTypeScript: '`database` is an option of `dump()`',
     except: { job: HAS_BASELINE },
   },
+  {
+    kind: 'database-logins',
+    stage: 'data',
+    make: passwordsAreRight,
+    rule: [
+      'pipeline/verify/application/findings.ts',
+      'pipeline/verify/application/database-logins.ts',
+      'pipeline/deploy/logins.ts',
+      'project/compose/connections.ts',
+      ...DATABASE_RULES.items,
+    ],
+    except: { job: HAS_BASELINE, dump: NO_APPLICATION },
+  },
   // After all that reads the data, and before the volumes are emptied.
   {
     kind: 'own-tests',
@@ -288,27 +301,6 @@ export const CHECKS: readonly CheckRow[] = [
     rule: ['pipeline/verify/checks/own-tests.ts'],
     writes: 'a test suite may change or delete data',
     except: { typescript: 'the drill has `verify` instead of `tests`' },
-  },
-  {
-    kind: 'services-run',
-    stage: 'controls',
-    make: servicesWork,
-    rule: [
-      'pipeline/verify/application/findings.ts',
-      'pipeline/verify/checks/services-up.ts',
-      'pipeline/verify/application/services/',
-    ],
-    writes: EMPTIES,
-    readOnly: servicesAreUp,
-    except: { dump: NO_APPLICATION },
-  },
-  {
-    kind: 'application-answers',
-    stage: 'controls',
-    make: servicesWork,
-    rule: ['pipeline/verify/application/findings.ts', 'pipeline/verify/application/services/'],
-    writes: 'the check follows links on the pages of the application, and such a request may change data',
-    except: { job: HAS_BASELINE, dump: NO_APPLICATION },
   },
   {
     kind: 'needs-data',
@@ -353,7 +345,7 @@ export const CHECKS: readonly CheckRow[] = [
       typescript: '`backup-all-used` and `checks(baseline)` make the same comparison',
     },
   },
-  // Last: the dump of an earlier backup may replace the data.
+  // Late: the dump of an earlier backup may replace the data.
   {
     kind: 'has-all',
     stage: 'controls',
@@ -380,5 +372,27 @@ export const CHECKS: readonly CheckRow[] = [
     ],
     writes: 'the check loads an earlier dump, and updates the history of the drill',
     except: { job: HAS_BASELINE },
+  },
+  // Last, to notice a service that exits during the other checks. They look earlier if one of those empties the volumes.
+  {
+    kind: 'services-run',
+    stage: 'controls',
+    make: servicesWork,
+    rule: [
+      'pipeline/verify/application/findings.ts',
+      'pipeline/verify/checks/services-up.ts',
+      'pipeline/verify/application/services/',
+    ],
+    writes: EMPTIES,
+    readOnly: servicesAreUp,
+    except: { dump: NO_APPLICATION },
+  },
+  {
+    kind: 'application-answers',
+    stage: 'controls',
+    make: servicesWork,
+    rule: ['pipeline/verify/application/findings.ts', 'pipeline/verify/application/services/'],
+    writes: 'the check follows links on the pages of the application, and such a request may change data',
+    except: { job: HAS_BASELINE, dump: NO_APPLICATION },
   },
 ];

@@ -29,3 +29,13 @@ test('a command names it, too, unless a shell fills it in', () => {
 test('the short name in another stack is that of another server', () => {
   expect(connectionsOf(service('web', { DB_HOST: 'db', DB_USER: 'app' }, '', 'wiki'))).toEqual([]);
 });
+
+test.for<[Record<string, string>, string | undefined]>([
+  [{ URL: 'postgres://app:x@db/shop', DB_PASSWORD: 'y' }, 'URL'],
+  [{ URL: 'postgres://app@db/shop' }, undefined],
+  [{ db_host: 'db', db_passwd: 'x', MAIL_PASSWORD: 'y' }, 'db_passwd'],
+  [{ DB_HOST: 'db', DB_PASSWORD_FILE: '/run/secrets/db' }, '/run/secrets/db'],
+  [{ DB_HOST: 'db', DB_PASSWORD_FILE: 'a password by mistake' }, undefined],
+])('finds where the password of %o is', ([environment, passwordIn]) => {
+  expect(findConnections(db, [db, service('web', environment)])).toMatchObject([{ passwordIn }]);
+});

@@ -54,7 +54,10 @@ const TO_START = {
   works: { limit: minutes(5), patience: seconds(30) },
   fails: undefined,
 };
-/** Since the start, for restarts to stop, and for the first port of a service. */
+/**
+ * Since the start, for restarts to stop, for a healthcheck, and for the first port of a service. One that has worked gets longest, because
+ * its failure blames the backup. Nobody wants to wait each night for one that is known to fail.
+ */
 export const TO_SETTLE: Readonly<Record<Before, Seconds>> = {
   unknown: seconds(45),
   works: minutes(3),

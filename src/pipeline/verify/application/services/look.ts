@@ -47,8 +47,7 @@ export async function lookWithData(
 ): Promise<Looked> {
   const { session, startedAt, answered, isByRunbook } = application;
   const services = servicesToStart(session);
-  const started = isByRunbook ? await listStarted(session.swarm) : undefined;
-  const absent = services.filter(({ fullName }) => started?.has(fullName) === false);
+  const absent = isByRunbook ? await listNotStarted(session, services) : [];
   const lacking = services.filter(({ fullName }) => isLacking(session.missingEntries, fullName));
   const lacksData = (key: string): boolean => lacking.some(({ fullName }) => fullName === key.split(':')[0]);
   const before = (key: string): Before => (lacksData(key) ? 'fails' : beforeOf(known.services, key));
@@ -71,6 +70,20 @@ export async function lookWithData(
     return { key: service.fullName, thing, service, trouble: { ...trouble, isFinal: true } };
   });
   return { ...looked, services: [...looked.services, ...notStarted] };
+}
+
+/** A container that has exited with 0, and that nothing is meant to restart, is a job that has done its work. */
+async function listNotStarted(
+  { swarm }: Session,
+  services: readonly ServiceFacts[],
+): Promise<ServiceFacts[]> {
+  const started = await listStarted(swarm);
+  const stopped = services.filter(({ fullName }) => started.get(fullName) === false);
+  const lives = await Promise.all(stopped.map(({ fullName }) => readLives(swarm, fullName)));
+  return stopped.filter((_, index) => {
+    const { State, HostConfig } = lives[index]?.lastEnded?.inspection ?? {};
+    return State?.ExitCode !== 0 || /^(?:always|unless-stopped)$/.test(HostConfig?.RestartPolicy?.Name ?? '');
+  });
 }
 
 /** Waits until running services have opened their ports, which most do after their migrations. It does not wait for one that crashes. */

@@ -7,7 +7,7 @@ import { currentSignal } from '../../../../support/trace.ts';
 import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { type FileManifest, readMounts } from '../files/manifest.ts';
-import type { Logins } from '../stack/logins.ts';
+import type { Logins } from '../../../deploy/logins.ts';
 import { readDatabases } from '../stack/read-databases.ts';
 import { readServerData, toReading } from '../stack/server-data.ts';
 import { inspectContainers } from '../stack/service-containers.ts';

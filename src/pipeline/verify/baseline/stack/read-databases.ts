@@ -1,6 +1,7 @@
 // Reads the databases of one SQL server, with the passwords of its accounts.
 import type { DataSource, Reading, ReadOptions } from '../../../../databases/common/reading.ts';
-import { addPasswords, type Logins } from './logins.ts';
+import type { Logins } from '../../../deploy/logins.ts';
+import { addPasswords } from './logins.ts';
 
 /** Omits those that do not exist. The first database has the passwords, since they belong to the server. */
 export async function readDatabases(

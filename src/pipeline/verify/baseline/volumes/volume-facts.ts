@@ -46,12 +46,32 @@ export async function readProcessUser({
   node,
   inspection,
 }: Pick<ServiceContainer, 'node' | 'inspection'>): Promise<readonly string[]> {
-  const status = await node.exec(['cat', `/proc/${inspection.State.Pid}/status`]);
+  return userOf(await node.exec(['cat', `/proc/${inspection.State.Pid}/status`]));
+}
+
+function userOf(status: string): string[] {
   // Real, effective, saved and of the file system: what it may do depends on the second one.
   const effective = (name: string): string =>
     new RegExp(`^${name}:\\s+\\d+\\s+(\\d+)`, 'm').exec(status)?.[1] ?? '0';
   const groups = /^Groups:(.*)$/m.exec(status)?.[1]?.trim() ?? '';
   return [effective('Uid'), effective('Gid'), ...groups.split(/\s+/).filter(Boolean)];
+}
+
+/** Returns the same for the processes that the main process has started, such as workers. Those of `docker exec` have another parent. */
+export async function readWorkerUsers({
+  node,
+  inspection,
+}: Pick<ServiceContainer, 'node' | 'inspection'>): Promise<(readonly string[])[]> {
+  // A process may end while it is read.
+  const all = await node.exec(['sh', '-c', 'cat /proc/[0-9]*/status 2>/dev/null; true']);
+  const processes = all.split(/^(?=Name:)/m).map((status) => ({
+    pid: Number(/^Pid:\s+(\d+)/m.exec(status)?.[1]),
+    parent: Number(/^PPid:\s+(\d+)/m.exec(status)?.[1]),
+    user: userOf(status),
+  }));
+  const usersBelow = (parent: number): string[][] =>
+    processes.filter((one) => one.parent === parent).flatMap(({ pid, user }) => [user, ...usersBelow(pid)]);
+  return [...new Map(usersBelow(inspection.State.Pid).map((user) => [user.join(), user])).values()];
 }
 
 /** Looks into a volume on the container's node. @throws DrillError `command-failed` */

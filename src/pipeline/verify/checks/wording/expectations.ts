@@ -40,6 +40,10 @@ export const found = defineFindings({
     cause: `the service ran a substitute image, because ${params.image} could not be pulled`,
     advice: `Make the image ${params.image} available on this machine, and run the drill again. If the error remains with that image, look for missing or damaged data in the backup`,
   }),
+  'expectation-may-need-password': (params: Outcome & { cause: string }) => ({
+    text: describeOutcome(params),
+    cause: params.cause,
+  }),
   'expectation-may-need-restore-target': (params: Outcome & { missing: string }) =>
     `${describeOutcome(params)}; ${params.missing}`,
   'expectation-may-need-other-part': (params: Outcome & { targets: readonly string[] }) =>

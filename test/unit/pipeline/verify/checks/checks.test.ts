@@ -9,6 +9,7 @@ import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/r
 import { found } from '../../../../../src/pipeline/restore/wording/dumps.ts';
 import { reasonsOf } from '../../../../support/findings.ts';
 
+const CONTEXT = { drillFile: 'shop.drill.yml', reports: undefined };
 const DB = { name: 'db', fullName: 'shop_db', image: 'postgres:15-alpine', database: 'postgres' };
 /** @returns the first finding of each check that did not pass */
 async function findFaults(restored: {
@@ -38,7 +39,7 @@ async function findFaults(restored: {
       swarm: { lab: { images: [{ reference: DB.image, ...restored.image }] } },
     },
   } as unknown as RestoredStacks;
-  const checks = [...checksOfRestore(stacks), ...checksOfAnswers(stacks)];
+  const checks = [...checksOfRestore(stacks), ...checksOfAnswers(stacks, CONTEXT)];
   const results = await Promise.all(checks.map((check) => runCheck(check)));
   return results.filter(({ result }) => result !== 'pass').map((check) => reasonsOf(check)[0]);
 }
@@ -46,7 +47,7 @@ async function findFaults(restored: {
 test('records an expectation as a sentence, and keeps its name for the ledger', async () => {
   const question = { name: 'select 1: equal to 1', claim: 'it should be 1', services: [DB] };
   const restored = { answers: [{ question, reply: { holds: true, found: '1' } }], session: { stacks: [] } };
-  const checks = checksOfAnswers(restored as unknown as RestoredStacks);
+  const checks = checksOfAnswers(restored as unknown as RestoredStacks, CONTEXT);
   const results = await Promise.all(checks.map((check) => runCheck({ ...check, ruleFiles: [] })));
   expect(results).toMatchObject([{ name: 'select 1: equal to 1', claim: 'it should be 1' }]);
 });

@@ -5,11 +5,8 @@ import { runCheck } from '../../../../../../src/drill/run-check.ts';
 import type { Check } from '../../../../../../src/model/check.ts';
 import type { Policy } from '../../../../../../src/pipeline/verify/baseline/compare/aspects.ts';
 import { serverChecks } from '../../../../../../src/pipeline/verify/baseline/stack/database-checks.ts';
-import {
-  addPasswords,
-  findLogins,
-  findUsers,
-} from '../../../../../../src/pipeline/verify/baseline/stack/logins.ts';
+import { addPasswords, findUsers } from '../../../../../../src/pipeline/verify/baseline/stack/logins.ts';
+import { findLogins } from '../../../../../../src/pipeline/deploy/logins.ts';
 
 const account = (user: string, password: string, digest = 'a'): Account => ({
   name: user,

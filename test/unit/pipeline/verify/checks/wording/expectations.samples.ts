@@ -23,6 +23,13 @@ export const samples: Samples<typeof found> = {
     { isServiceDown: false, result: 'status 500', swarmDifference: 'service web: Swarm ignores tmpfs' },
   ],
   'expectation-may-need-image': [{ ...CRASHED, image: 'postgres:15-alpine' }],
+  'expectation-may-need-password': [
+    {
+      ...CRASHED,
+      cause:
+        'service web cannot sign in to db as shop, because DB_PASSWORD does not have the password of that account',
+    },
+  ],
   'expectation-may-need-restore-target': [
     { ...NOT_FOUND, missing: 'there is no restore target for uploads (used by service web)' },
   ],

@@ -5,6 +5,7 @@ const WEB = { subject: 'uploads', service: 'web', user: '1000:1000' };
 
 export const samples: Samples<typeof found> = {
   'service-cannot-read-files': [{ ...WEB, owner: '0:0' }, WEB],
+  'workers-cannot-read-files': [{ ...WEB, owner: '0:0' }],
   'service-cannot-write-files': [
     { ...WEB, owner: '0:0', mustWrite: true },
     { ...WEB, owner: '0:0', mustWrite: false },
