@@ -70,10 +70,10 @@ const GOOD: Readonly<Record<string, Row>> = {
     job: `rm live/pictures/{10[0-8],170,250,upload-?}.png; ${CP}`,
     findings: [assumed(16)],
   },
-  'a spool directory that is emptied': {
-    files: `${FILES}; for n in {1..20}; do echo mail >spool/$n; done`,
+  'a small spool directory that is emptied': {
+    files: `${FILES}; for n in {1..5}; do echo mail >spool/$n; done`,
     job: `rm live/spool/*; ${CP}`,
-    findings: [assumed(20)],
+    findings: [assumed(5)],
   },
   'a deleted symlink among others': {
     files: `${FILES}; ln -s dark themes/old`,
@@ -95,6 +95,14 @@ const GOOD: Readonly<Record<string, Row>> = {
 };
 
 const FAULTY: Readonly<Record<string, Row>> = {
+  'a directory of new files that is emptied, which only a person can explain': {
+    files: `${FILES}; for n in {1..20}; do echo mail >spool/$n; done`,
+    job: `rm live/spool/*; ${CP}`,
+    findings: [
+      { is: 'doubt', code: 'production-directory-mostly-missing', params: { path: 'data/spool', files: 20 } },
+      assumed(20),
+    ],
+  },
   'a job that copies `*` into a new directory, and so leaves out the hidden files': {
     job: 'install -d -o 33 -g 33 backup/data; cp -a live/* backup/data/',
     findings: [missing('data/.runtime.json'), missing('data/.mounted')],

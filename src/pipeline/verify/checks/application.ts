@@ -29,6 +29,12 @@ export function dataCanBeUsed(restored: RestoredStacks, context: CheckContext): 
     ...applicationOf(restored),
     startedAt: restored.releasedAt ?? restored.startedAt,
     isAsInProduction: ({ volume }) => isAsInProduction(restored, volume.name),
+    atRestIn({ entry = '' }) {
+      const arrived = restored.data.entries.get(entry);
+      const { atRest = [] } = arrived?.kind === 'files' ? arrived : {};
+      if (atRest instanceof Error) throw atRest;
+      return atRest;
+    },
   };
   const checks = madeOf.data.get(restored.data) ?? checksOfData(application, remembering(restored, context));
   madeOf.data.set(restored.data, checks);
