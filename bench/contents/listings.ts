@@ -6,7 +6,7 @@ import { compareFiles } from '../../src/pipeline/verify/production/compare-files
 import type { Recorded } from './manifest.ts';
 import type { Night } from './year.ts';
 
-/** To save time, an intact directory that hardly shrinks lists only the files that come or go, and so many others. */
+/** To save time, an intact directory that hardly shrinks lists only the files that come or go, and so many more that stay. */
 const SAMPLE = 10;
 const HOUR = 3600;
 const YEAR = 365 * 24 * HOUR;
@@ -33,7 +33,7 @@ export async function findDiffering(
     const [intact, found] = [sizeOf(uploads, name), sizeOf(restored, name)];
     const lost = intact.files - found.files;
     const isSampled = removed <= 3 * Math.max(1, added) && lost === 0 && intact.each === found.each;
-    const number = removed + Math.min(isSampled ? SAMPLE : Infinity, intact.files - added);
+    const number = removed + Math.min(isSampled ? SAMPLE + removed : Infinity, intact.files - added);
     const timeOf = (index: number): number =>
       index < number ? listedAt - Math.ceil((AGES[name] ?? YEAR) * (1 - index / number)) : copiedAt - 1;
     const fileOf = (index: number, bytes: number, owner = OF_SHOP): FileEntry => [

@@ -2,7 +2,7 @@
 //
 // Deleting a file changes the time of its directory, and excluding it from a backup does not. In a directory that has changed, three rules
 // apply in turn, each to the files that the rules before it have left: age, replacement, and an allowance for single deletions.
-// They are guesses, so they never excuse over half of a directory.
+// They are guesses, so they never excuse over half of a directory, except for temporary files: a spool drains at any time.
 import { posix } from 'node:path';
 import { FEW as FLOOR } from '../trends/series.ts';
 import { type FileEntry, SYMLINK } from './manifest/format.ts';
@@ -103,8 +103,8 @@ export async function sortMissing(listings: Listings, differences: Differences):
 /** Returns the topmost directories that lack over half of their files. */
 function findMostlyMissing(deleted: Iterable<Group>, { restored, index }: Listings): Difference[] {
   const missing = new Map<string, Amount>();
-  for (const { parents } of deleted)
-    for (const [parent, amount] of parents)
+  for (const { parents, age } of deleted)
+    for (const [parent, amount] of age === 'temporary' ? [] : parents)
       for (const directory of upwardsFrom(parent)) addAmount(missing, directory, amount);
   const large = [...missing].filter(([, { files }]) => files > FLOOR);
   const left = new Map(large.map(([directory]) => [directory, 0]));

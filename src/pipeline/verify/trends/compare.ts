@@ -57,6 +57,9 @@ export const isAccepted = (
       (kind === 'flaws' ? (now ?? 0) <= (one.now ?? 0) : (now ?? 0) >= (one.now ?? 0)),
   );
 
+/** The tables in which Rails, Django, Flyway, Liquibase, Prisma and others list what has changed the schema. */
+const MIGRATIONS = /migration|schema_history|schema_version|changelog|goose_db_version/i;
+
 function findMissing(known: readonly Known[], now: Contents, accepted: readonly Accepted[]): Change[] {
   const last = known.at(-1);
   if (!last) return [];
@@ -76,7 +79,10 @@ function findMissing(known: readonly Known[], now: Contents, accepted: readonly 
 
   // A definition that was missing and is back is not new.
   const hasNew = hashes.size > 0 && Object.keys(now.definitions ?? {}).some((name) => !hashes.has(name));
-  const mayBeMigration = hasNew || last.release !== now.release;
+  const isListed = Object.entries(now.amounts.tables ?? {}).some(
+    ([name, rows]) => MIGRATIONS.test(name) && rows > (last.amounts.tables?.[name] ?? rows),
+  );
+  const mayBeMigration = hasNew || isListed || last.release !== now.release;
   /** A migration drops a few tables or definitions. What takes more than `most` is red, whatever else happened that day. */
   const suspectMigration = (changes: readonly Change[], most: number): Change[] =>
     changes.map((one) =>

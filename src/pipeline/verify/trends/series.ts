@@ -104,13 +104,13 @@ export function judgeFall(
   return judged(isDecimated && isSameMonth, BECAUSE.growsFast, isUnusual && !refills);
 }
 
-/** Whether the number has fallen and risen again by this factor. A test row that came and went says nothing about a full table. */
+/** Whether the number has fallen and risen again by this factor. Both peaks must be of one magnitude: a test row says nothing of a full table. */
 function hasRefilled(numbers: readonly number[], factor: number): boolean {
   let peak = 0;
   return numbers.some((low, index) => {
     peak = Math.max(peak, low);
     const isDeep = low * factor < peak && peak * 10 >= (numbers.at(-1) ?? 0);
-    return isDeep && numbers.slice(index).some((later) => later > low * factor);
+    return isDeep && numbers.slice(index).some((later) => later > low * factor && later * 10 >= peak);
   });
 }
 

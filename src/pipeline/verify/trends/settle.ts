@@ -1,5 +1,5 @@
 // Weighs what is missing since earlier backups against what this run knows of production.
-import type { Change, Contents, Numbers } from '../../../model/contents.ts';
+import type { Change, Contents } from '../../../model/contents.ts';
 import { isOfOneObject } from './change-finding.ts';
 import type { Compared } from './compared.ts';
 import { ALL, decreases, DUMP, total } from './count-files.ts';
@@ -82,20 +82,15 @@ function isDropped(production: Production, kind: Kind, name: string, { amounts }
 function explainByProduction(change: Change, production: Production, { now, before }: Compared) {
   const { kind, name } = change;
   const then = before.findLast(({ takenAt }) => takenAt <= change.since)?.amounts ?? {};
-  const deleted = (): Numbers => decreases(then.folders, now.amounts.folders);
+  const deleted = () => decreases(then.folders, now.amounts.folders);
   if (kind === 'tables' || kind === 'folders') {
     if (isDropped(production, kind, name, now)) return BECAUSE.deleted;
     return isCounted(production, kind, name) ? BECAUSE.asMany : undefined;
   }
   if (kind === 'objects') return isCounted(production, kind, name) ? BECAUSE.asMany : undefined;
   if (!isCovered(production, now)) return undefined;
-  if (kind === 'definitions') {
-    if (change.now !== null) return isPrivilege(name) ? undefined : BECAUSE.notRewritten;
-    const table = Object.keys(then.tables ?? {}).find(
-      (one) => name.includes(`${one}_`) && isDropped(production, 'tables', one, now),
-    );
-    return table && BECAUSE.droppedTable(table);
-  }
+  if (kind === 'definitions')
+    return change.now === null || isPrivilege(name) ? undefined : BECAUSE.notRewritten;
   if (kind === 'owners' || kind === 'modes') {
     const had = change.before ?? 0;
     const isMostlyKept = (change.now ?? 0) * 2 >= had - total(deleted());

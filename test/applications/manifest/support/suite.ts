@@ -50,10 +50,12 @@ export function testWithManifest(scenario: Scenario): void {
     });
 }
 
-/** Returns what the `accept` commands of the comparison with earlier backups name. */
+/** Returns what the `accept` commands of the comparisons with production and earlier backups name. */
 const listFallen = ({ checks }: Report): string[] =>
   checks
-    .flatMap(({ kind, findings = [] }) => (kind === 'has-all' ? findings : []))
+    .flatMap(({ kind, findings = [] }) =>
+      kind === 'has-all' || kind === 'matches-production' ? findings : [],
+    )
     .flatMap(({ accept = '' }) => / accept \S+ '?(.+?)'? --because/.exec(accept)?.[1] ?? []);
 
 /** Returns a function that drills a recorded repository, and runs `init` on the first one. A failed test keeps the project and its logs. */

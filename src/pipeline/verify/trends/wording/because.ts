@@ -8,7 +8,7 @@ export const BECAUSE = {
     `${gone} disappeared; the oldest backup is now from ${oldestAt.slice(0, 10)}`,
 
   // These are likely causes of a loss. They make it a doubt.
-  mayBeMigration: 'perhaps a migration: it went with a new image or new definitions',
+  mayBeMigration: 'perhaps a migration: an image or the schema changed at the same time',
   varies: 'its number varies, but it has not been refilled after such a fall',
   shortHistory: 'too few earlier backups show whether that is usual',
   growsFast: 'perhaps a clean-up job: it grows like a log',
@@ -21,7 +21,6 @@ export const BECAUSE = {
   // Production's numbers show these.
   asMany: 'production has as many',
   dropped: 'production has dropped it',
-  droppedTable: (table: string): string => `production has dropped ${table}`,
   stillInProduction: 'production still has it',
   changed: 'production has changed it',
   deleted: 'production has deleted it',

@@ -166,7 +166,7 @@ describe('between the manifest and the backup', () => {
       {
         had: [
           ...FILES,
-          ...series(5, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]),
+          ...series(20, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]),
         ],
       },
     ],
@@ -180,14 +180,12 @@ describe('between the manifest and the backup', () => {
     expect((await judge(restored, night)).findings.filter(({ is }) => is !== 'remark')).toEqual([]);
   });
 
-  const SPOOL = series(20, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]);
   const SEGMENTS = series(40, (index) => `store/${index}.seg`);
   const ALBUMS = [
     ...series(200, (index) => `albums/all/${index}.jpg`),
     ...series(20, (index) => `albums/ann/${index}.jpg`),
   ];
   test.each<[string, FileEntry[], FileEntry[], object]>([
-    ['they were new', [...FILES, ...SPOOL], tree(FILES, 'spool'), { path: 'data/spool', files: 20 }],
     [
       'a new file may replace them',
       [...FILES, ...SEGMENTS],

@@ -205,9 +205,13 @@ test('a table that is gone is a loss, and what belongs to it is not listed', () 
 
 test.for([
   ['new definitions', { definitions: { 'role app': 'c', 'column id of banners': 'd' } }],
+  [
+    'a longer list of migrations',
+    { definitions: { 'role app': 'c' }, amounts: { tables: { orders: 900, schema_migrations: 8 } } },
+  ],
   ['a new image', { definitions: { 'role app': 'c' }, release: 'second' }],
 ] as const)('with %s, it is a doubt each night until somebody accepts it', ([, more]) => {
-  const migrated = (night: number): Contents => tables(night, { orders: 900, schema_migrations: 8 }, more);
+  const migrated = (night: number): Contents => tables(night, { orders: 900, schema_migrations: 7 }, more);
   expect(compareContents(shop, migrated(11))).toMatchObject([
     { name: 'carts', isLoss: true, isDoubt: true, because: BECAUSE.mayBeMigration },
   ]);

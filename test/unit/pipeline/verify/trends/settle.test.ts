@@ -82,7 +82,7 @@ test('a shortfall against the manifest is remembered, but not reported twice', (
   expect(withFindings(compared, []).belowProduction).toEqual(['orders']);
 });
 
-test('a dropped table counts, but not its definitions; triggers, roles and uncounted databases do', () => {
+test('counts without definitions settle no missing definition, role or uncounted database', () => {
   const definitions = {
     'sequence carts_id_seq': 'a',
     'trigger audit of orders': 'a',
@@ -94,6 +94,7 @@ test('a dropped table counts, but not its definitions; triggers, roles and uncou
   expect(lossesOf(comparing(before, now, now.amounts))).toEqual([
     'wiki.pages',
     'carts',
+    'sequence carts_id_seq',
     'trigger audit of orders',
     'role app',
   ]);
