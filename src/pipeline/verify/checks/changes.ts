@@ -20,7 +20,7 @@ import { reasonOf } from '../../../support/errors.ts';
 import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
-import { countNights, hasMoreThanSize, isCountedAlike, withSmallerCounted } from './earlier.ts';
+import { countNights, doubtEdits, hasMoreThanSize, isCountedAlike, withSmallerCounted } from './earlier.ts';
 import { findLostBackups } from './lost-backups.ts';
 import { productionOf } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
@@ -69,7 +69,7 @@ async function compareAll(
   const deletions = findDeletedTogether(nights, (table) => namesFiles(table, lastRowsCheck));
   const observations = new Map<string, Observation>();
   const added: Record<string, readonly Contents[]> = {};
-  for (const { of, now, before, problem: unreadable, smaller = [] } of nights) {
+  for (const { of, now, before, problem: unreadable, smaller = [], isTruncated } of nights) {
     const compared: Compared = {
       of,
       now,
@@ -85,7 +85,7 @@ async function compareAll(
       retained,
       changes: ofRepository,
     } = await findLostBackups(restored, compared, known[of] ?? []);
-    const listed = listChanges(compared);
+    const listed = isTruncated ? listChanges(compared) : doubtEdits(listChanges(compared), before);
     const changes = [...ofRepository, ...listed];
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [problems.get(of) ?? [], isCut ? locateSmaller(of, smaller) : []].flat();

@@ -4,8 +4,9 @@ import { countFiles, countSmaller, DUMP } from '../trends/count-files.ts';
 import type { Production } from '../trends/production.ts';
 import type { Remembered } from '../trends/remembered.ts';
 import { isCovered } from '../trends/settle.ts';
+import { BECAUSE } from '../trends/wording/because.ts';
 import { DEFAULT_LIMIT, recoveryLimit } from '../../../drill/rto.ts';
-import type { Accepted, Contents, Counted } from '../../../model/contents.ts';
+import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
 import { SMALLER } from '../../../model/released-words.ts';
 import { pickItem } from '../../../sources/pick.ts';
 import type { StoredItem } from '../../../sources/store.ts';
@@ -37,6 +38,8 @@ export interface Nights {
   readonly problem?: string;
   /** Some of the files that are smaller than they were. */
   readonly smaller?: readonly string[];
+  /** Whether one of them has no newer time, so that no edit explains it. */
+  readonly isTruncated?: boolean;
 }
 
 interface CountOptions extends Pick<CheckContext, 'spare' | 'mayDestroy'> {
@@ -146,23 +149,23 @@ async function listWithEarlier(
   return found;
 }
 
-type ListedBackups = Pick<Nights, 'now' | 'earlier' | 'smaller'>;
+type ListedBackups = Pick<Nights, 'now' | 'earlier' | 'smaller' | 'isTruncated'>;
 type OfBackup = (item: StoredItem, counted: Counted) => Contents;
 
 const withTimes = ({ inParts, entries }: StoredItem) => inParts?.files ?? entries;
 
 /** A file that was cut off shows only next to the same file of an earlier backup. @param items newest first */
 function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): ListedBackups {
-  let smaller: readonly string[] = [];
+  let tonight: Pick<Nights, 'smaller' | 'isTruncated'> = {};
   const [first = now, ...earlier] = items.map((item, index) => {
     const contents = index === 0 ? now : ofBackup(item, countFiles(item.entries));
     const older = items[index + 1];
     if (!older) return contents;
-    const { number, some, edited } = countSmaller(withTimes(older), withTimes(item));
-    if (index === 0) smaller = some;
+    const { number, some, isCertain, edited } = countSmaller(withTimes(older), withTimes(item));
+    if (index === 0) tonight = { smaller: some, isTruncated: isCertain };
     return { ...contents, ...(edited && { edited }), flaws: { ...contents.flaws, [SMALLER]: number } };
   });
-  return { now: first, earlier, smaller };
+  return { now: first, earlier, ...tonight };
 }
 
 /** The oldest backup has nothing to be smaller than. If it is the only one, nothing shows that files usually shrink. @param before oldest first */
@@ -170,6 +173,16 @@ export const withSmallerCounted = (before: readonly Contents[], now: Contents): 
   SMALLER in now.flaws && !before.some(({ flaws }) => SMALLER in flaws)
     ? before.map((one) => (one === before.at(-1) ? { ...one, flaws: { ...one.flaws, [SMALLER]: 0 } } : one))
     : before;
+
+/** Smaller files with newer times may have been edited. One earlier backup can't show whether that is usual. @param before oldest first */
+export function doubtEdits(changes: readonly Change[], before: readonly Contents[]): Change[] {
+  const isOpen = before.at(-1)?.losses?.some(({ name, isDoubt }) => name === SMALLER && isDoubt);
+  return changes.map((one) =>
+    one.name === SMALLER && one.isLoss && (before.length === 1 || isOpen)
+      ? { ...one, isDoubt: true, because: BECAUSE.shortHistory }
+      : one,
+  );
+}
 
 /** How large the dumps are shows much of what is not known of those that no drill has loaded. */
 function compareSizes(

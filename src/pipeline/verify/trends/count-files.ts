@@ -92,17 +92,19 @@ const NAMED = 5;
 /**
  * Counts the files that were truncated since the previous backup. A smaller file with a newer modification time was edited instead, unless it
  * is empty or the backup job does not preserve times.
- * @returns also the paths of some, and by top directory the bytes that edits have removed
+ * @returns also the paths of some, whether one has shrunk without a newer time, and by top directory the bytes that edits have removed
  */
 export function countSmaller(before: Iterable<CountedFile>, now: Iterable<CountedFile>) {
   const smaller = { number: 0, some: [] as string[] };
   const truncated = { number: 0, some: [] as string[] };
   const edited = new Map<string, number>();
+  let isCertain = false;
   const sameSize = { newer: 0, untouched: 0 };
   forEachPair(before, now, (was, { path, bytes, changedAt = 0 }) => {
     const isNewer = changedAt > (was.changedAt ?? Infinity);
     if (bytes === was.bytes) sameSize[isNewer ? 'newer' : 'untouched']++;
     if (bytes >= was.bytes) return;
+    isCertain ||= !isNewer;
     const isEdited = isNewer && bytes > 0;
     for (const list of isEdited ? [smaller] : [smaller, truncated])
       if (++list.number <= NAMED) list.some.push(path);
@@ -110,8 +112,8 @@ export function countSmaller(before: Iterable<CountedFile>, now: Iterable<Counte
     if (isEdited && bytes * 10 >= was.bytes)
       edited.set(folderOf(path), (edited.get(folderOf(path)) ?? 0) + was.bytes - bytes);
   });
-  if (sameSize.newer > 0 && sameSize.untouched === 0) return { ...smaller, edited: undefined };
-  return { ...truncated, edited: edited.size > 0 ? byFolder(edited) : undefined };
+  if (sameSize.newer > 0 && sameSize.untouched === 0) return { ...smaller, isCertain, edited: undefined };
+  return { ...truncated, isCertain, edited: edited.size > 0 ? byFolder(edited) : undefined };
 }
 
 /** Visits the regular files that both lists have. It needs little memory if the lists are in about the same order. */

@@ -187,6 +187,16 @@ test.for([
   },
 );
 
+test('a smaller file in the second copy of a job that preserves no times is left to a person', async () => {
+  const copy = (day: number, bytes: number) =>
+    pictures(40).map((one, index) => ({ ...one, changedAt: day, ...(index === 0 && { bytes }) }));
+  const first = { ...nightOf(1, 40), entries: copy(1, 9) };
+  expect(await compare({ ...nightOf(2, 40, () => [first]), entries: copy(2, 4) })).toMatchObject({
+    result: 'unproven',
+    required: true,
+  });
+});
+
 test('a damaged file of accepted changes leaves a drill inconclusive', async () => {
   await writeFile(join(directory, 'shop.accepted.json'), '{ "accepted": 1, "changes": [\n<<<<<<< HEAD\n');
   const night = nightOf(2, 40, () => [nightOf(1, 40)]);

@@ -45,7 +45,7 @@ describe('files of a volume', () => {
     const before = [file('a'), file('b'), file('c'), file('d', 0)];
     expect(
       countSmaller(before, [file('a', 9), file('b', 0), file('c', 11), file('d', 0), file('e', 1)]),
-    ).toEqual({ number: 2, some: ['a', 'b'] });
+    ).toEqual({ number: 2, some: ['a', 'b'], isCertain: true });
   });
 
   test('that were cut off are found where the other list has them at another place', () => {
@@ -65,11 +65,12 @@ test('a smaller file with a newer time was edited, unless it is empty or the job
   const compare = (...now: CountedFile[]) => countSmaller([file('a', 100, old), file('b', 100, old)], now);
   expect(compare(file('a', 80, newer), file('b', 100, old))).toEqual({
     number: 0,
+    isCertain: false,
     some: [],
     edited: { '.': 20 },
   });
-  const truncated = { number: 1, some: ['a'] };
-  expect(compare(file('a', 80, old), file('b', 100, old))).toEqual(truncated);
+  const truncated = { number: 1, some: ['a'], isCertain: false };
+  expect(compare(file('a', 80, old), file('b', 100, old))).toEqual({ ...truncated, isCertain: true });
   expect(compare(file('a', 0, newer), file('b', 100, old))).toEqual(truncated);
   expect(compare(file('a', 80, newer), file('b', 100, newer))).toEqual(truncated);
 });
