@@ -72,7 +72,8 @@ export function judgeFall(
   const [first, last, fell] = [usual[0], usual.at(-1), missing[0] ?? now] as [Night, Night, Night];
   const [had, left, numbers] = [last.number, now.number, usual.map(({ number }) => number)];
   const isDecimated = left * 10 <= had;
-  const refills = hasRefilled(numbers, isDecimated ? 10 : 2);
+  // A table that is emptied has a day's rows again by the time of the backup, so a fall to a fifth counts as emptying.
+  const refills = hasRefilled(numbers, isDecimated ? 5 : 2);
   // A loss that was accepted once does not make the next one usual.
   const drops = stepsOf(numbers).map((step, index) =>
     refills || !accepted.some(({ once, before }) => once && before === numbers[index])
