@@ -355,7 +355,7 @@ export const CHECKS: readonly CheckRow[] = [
       'pipeline/verify/trends/change-facts.ts',
       'pipeline/verify/trends/change-finding.ts',
       'pipeline/verify/trends/series.ts',
-      'pipeline/verify/trends/reasons.ts',
+      'pipeline/verify/trends/standing.ts',
       'pipeline/verify/trends/count-files.ts',
       'pipeline/verify/checks/earlier.ts',
       'pipeline/verify/trends/compare.ts',

@@ -7,7 +7,7 @@ import {
   type Contents,
   isChunk,
 } from '../../../model/contents.ts';
-import { findStanding } from './reasons.ts';
+import { findStanding } from './standing.ts';
 import { FEW, judgeFall, keyOf, type Known, readSeries } from './series.ts';
 import { ALL, countTogether, DUMP, total } from './count-files.ts';
 import { BECAUSE } from './wording/because.ts';
