@@ -236,6 +236,17 @@ counts-file-without-tables:
   - params:
       path: dumps/shop.sql.counts
     text: "not compared with production: dumps/shop.sql.counts lists no tables: the backup job failed to write the row counts to it"
+data-destroyed:
+  - subject: volume uploads
+    params:
+      names:
+        - tmp/1.txt
+        - tmp/2.txt
+      total: 2
+      paths:
+        - uploads/tmp
+    text: "volume uploads lost data when the application started again (missing or emptied: tmp/1.txt, tmp/2.txt)"
+    advice: "If the application is meant to do that, add `rewrites: [ uploads/tmp ]` to the drill"
 data-in-anonymous-volume:
   - subject: shop_db.1
     params:
@@ -284,6 +295,16 @@ data-outside-volumes:
         - /srv/c.pdf
       more: 9
     text: "shop_web.1: /srv/a.pdf, /srv/b.pdf, /srv/c.pdf and 9 more: written outside of every volume, and gone when the task is replaced"
+data-rewritten:
+  - subject: database shop
+    params:
+      names:
+        - orders
+      total: 1
+      paths:
+        - db/orders
+    text: "database shop may have lost data when the application started again (changed or removed: orders)"
+    advice: "If the application is meant to do that, add `rewrites: [ db/orders ]` to the drill"
 data-rolled-back:
   - subject: volume uploads
     text: volume uploads has lost the writes from after the backup, although the recovery did not restore it
@@ -340,6 +361,20 @@ database-not-restored:
       total: 0
     text: database shop was not restored
     advice: Check that the backup includes it
+database-password-refused:
+  - subject: web
+    params:
+      server: db
+      user: shop
+      passwordIn: DATABASE_URL
+    text: service web cannot sign in to db as shop, because DATABASE_URL does not have the password of that account
+    advice: "If the drill file sets the password under `env` or `secrets`, correct it there: an account that the backup restores has the password that it had in production. If the service gets its password in another way, run the suggested `accept` command"
+  - subject: web
+    params:
+      server: db
+      user: shop
+    text: service web cannot sign in to db as shop, because none of its variables and secrets has the password of that account
+    advice: "If the drill file sets the password under `env` or `secrets`, correct it there: an account that the backup restores has the password that it had in production. If the service gets its password in another way, run the suggested `accept` command"
 database-unreadable:
   - params:
       database: database data/app.db
@@ -567,6 +602,14 @@ expectation-may-need-other-part:
       targets:
         - uploads
     text: status 404; this run restored only a part of uploads, and the expectation may need a file outside that part. To restore that file in every run, list it under `always` in its restore target
+expectation-may-need-password:
+  - subject: db
+    params:
+      isServiceDown: true
+      result: "FATAL: database files are incompatible"
+      cause: service web cannot sign in to db as shop, because DB_PASSWORD does not have the password of that account
+    text: 'service "db" is not ready: FATAL: database files are incompatible'
+    cause: service web cannot sign in to db as shop, because DB_PASSWORD does not have the password of that account
 expectation-may-need-restore-target:
   - params:
       isServiceDown: false
@@ -687,7 +730,7 @@ file-access-no-service-started:
 file-access-nothing-to-test:
   - text: the restored volumes are empty, or only root reads them
 file-access-services-are-root:
-  - text: the services start as root, so file permissions do not restrict them
+  - text: the services run as root, so file permissions do not restrict them
 file-copies-unverifiable:
   - params:
       files:
@@ -1063,6 +1106,14 @@ grants-changed:
       total: 9
     text: "database shop differs in 9 roles, owners or grants: role reports, the owner of table orders and 7 more"
     advice: "If the application does not depend on this, declare `loses: ['roles and grants']` in the drill"
+health-not-back:
+  - subject: web
+    params:
+      output: no connection to the database
+    text: 'the health check of service "web" passed before the failure, but fails now (it printed: no connection to the database)'
+  - subject: web
+    params: {}
+    text: the health check of service "web" passed before the failure, but fails now
 hidden-entries-differ:
   - params:
       how: missing
@@ -1490,6 +1541,8 @@ no-data-to-compare:
   - text: "there is no file or row to compare: add a `seed`, and check what `restore` declares `empty`"
 no-database-has-tables:
   - text: no database has tables
+no-database-password-to-test:
+  - text: no service has a password in its variables or secrets for an account whose hash the drill can read
 no-directory-with-daily-files:
   - text: this check applies only to directories that get new files almost every day, and the drill found no such directory in this backup
 no-earlier-counts:
@@ -1673,6 +1726,20 @@ page-links-failing:
         - 500
       mayLack: a possible cause is that there is no restore target for the volume uploads
     text: the site at web:80 has 1 link that fails with status 500 (2 links tested); a possible cause is that there is no restore target for the volume uploads
+page-not-back:
+  - subject: web
+    params:
+      port: 8080
+      error: connection refused
+      before: 200
+      status: 500
+    text: "web:8080 returned status 200 for the page / before the failure, but returns status 500 now (the service logged: connection refused)"
+  - subject: web
+    params:
+      port: 8080
+      before: 200
+      status: null
+    text: web:8080 returned status 200 for the page / before the failure, but does not answer now
 part-not-measured:
   - text: a part was not measured
 part-not-restored:
@@ -1737,6 +1804,11 @@ placement-not-tested:
             - db
             - backup
     text: the drill assumes that, in production, volume uploads, bind mount /srv/media are on shared storage, and that only the node with the data meets `node.labels.data == true` (db, backup)
+port-not-back:
+  - subject: web
+    params:
+      port: 8080
+    text: web:8080 was open before the failure, but nothing listens on it now
 port-not-listening:
   - subject: web
     params:
@@ -1971,6 +2043,8 @@ raft-lists-lost-manager:
     params:
       address: 172.30.0.4
     text: "raft: expected m3 at no address, it is gone, got 172.30.0.4"
+recovery-failed-already:
+  - text: another check has shown that the application is not back
 referenced-directory-empty:
   - subject: data
     params:
@@ -2405,6 +2479,9 @@ service-lacks-tasks:
     params:
       difference: "web runs 0 of 1 tasks (pending: no suitable node)"
     text: "web runs 0 of 1 tasks (pending: no suitable node)"
+service-not-back:
+  - subject: worker
+    text: service "worker" ran before the failure, but does not run now
 service-not-in-manifest:
   - subject: uploads
     params:
@@ -2673,6 +2750,14 @@ unused-data-not-restored:
       isDump: true
       database: wiki
     text: "/wiki-*.sql was not restored: no restore target covers the dump of the database wiki"
+upgraded-service-not-asked:
+  - subject: web
+    params:
+      image: shop/web:2
+      proposal:
+        line: '- { http: ":8080/TODO-page", contains: TODO-text }'
+    text: nothing shows that shop/web:2 can use the restored data, because no expectation that needs the data queries the service web
+    advice: 'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }'
 vault-accepts-wrong-key:
   - text: "an artifact: can be decrypted with a new, unrelated key"
 vault-encryption-not-declared:
@@ -2710,6 +2795,14 @@ volume-above-data:
       mountedAt: /var/lib/postgresql
     text: db mounts the volume db at /var/lib/postgresql instead of at /var/lib/postgresql/data, its image's VOLUME, so the data is in an anonymous volume, which a new container does not get (deploy/shop.yml, line 3)
     advice: "Mount the volume db at /var/lib/postgresql/data in the service db. In production, first copy the data out of the running container: the next deployment starts empty"
+workers-cannot-read-files:
+  - subject: uploads
+    params:
+      service: web
+      user: 1000:1000
+      owner: 0:0
+    text: service web runs as 1000:1000, and cannot read any file or folder of uploads, which was restored with the owner 0:0. The drill cannot tell whether a process of root reads them instead
+    advice: Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`
 write-after-backup-missing:
   - params:
       id: order-42

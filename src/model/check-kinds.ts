@@ -150,6 +150,7 @@ export type CheckKind =
   | keyof typeof CHECK_RULES
   | 'baseline-rows'
   | 'baseline-files'
+  | 'works-as-before'
   | 'backup-recent'
   | 'files-arrived'
   | 'dump-loaded'

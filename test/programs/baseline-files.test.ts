@@ -9,6 +9,7 @@ import { runCheck } from '../../src/drill/run-check.ts';
 import { baselineChecks, survivingMarkers } from '../../src/pipeline/verify/baseline/job/checks.ts';
 import type { Mount } from '../../src/pipeline/verify/baseline/job/data-set.ts';
 import { MARKER_PREFIX, readMounts } from '../../src/pipeline/verify/baseline/files/manifest.ts';
+import type { Turn } from '../../src/pipeline/verify/baseline/job/rewrites/rewrites.ts';
 import type { Snapshot } from '../../src/pipeline/verify/baseline/job/snapshot.ts';
 import { nodeWithVolumesIn } from '../conformance/support/tool-containers.ts';
 import { needs } from '../support/needs.ts';
@@ -18,6 +19,10 @@ interface Case extends Partial<Pick<Mount, 'nodes' | 'hasTarget'>> {
   readonly seed?: string;
   readonly job: string;
   readonly hasStarted?: boolean;
+  /** What the application creates before `seed`. */
+  readonly own?: string;
+  readonly turn?: Turn;
+  readonly rewrites?: readonly string[];
 }
 
 const FILES = 'mkdir -p a/img/2026 a/tmp; echo 1 > a/img/2026/cat.png; echo 2 > a/01.log; ln -s img a/link';
@@ -28,7 +33,7 @@ const SQLITE = `sqlite3 a/app.db '.dbconfig no_ckpt_on_close on' "PRAGMA journal
   CREATE VIRTUAL TABLE search USING fts5 (body); INSERT INTO search VALUES ('word')"`;
 const inDatabase = (sql: string): Case => ({ seed: SQLITE, job: `${COPY}; sqlite3 new/app.db "${sql}"` });
 
-async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], hasTarget = true }: Case) {
+async function drill({ own = '', seed = FILES, job, nodes = ['a'], hasTarget = true, ...rest }: Case) {
   const cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-baseline-'));
   onTestFinished(() => rm(cwd, { recursive: true }));
   const read = async (names: readonly string[]): Promise<Snapshot> => {
@@ -39,11 +44,9 @@ async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], has
     const copies = read.map((files, at) => ({ source: 'data', node: mounts[at]?.name ?? '', files }));
     return { copies, servers: new Map() };
   };
-  execFileSync(
-    'sh',
-    ['-ec', `for n in a b; do mkdir $n; echo first > $n/${MARKER_PREFIX}$n; done; ${seed}`],
-    { cwd },
-  );
+  execFileSync('sh', ['-ec', `mkdir a b; ${own}`], { cwd });
+  const unseeded = await read(nodes);
+  execFileSync('sh', ['-ec', `for n in a b; do echo first > $n/${MARKER_PREFIX}$n; done; ${seed}`], { cwd });
   const before = await read(nodes);
   execFileSync('sh', ['-ec', job], { cwd });
   const [after, restored] = [await read(nodes), await read(['new'])];
@@ -54,7 +57,9 @@ async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], has
     after,
     restored,
     marker: 'first',
-    hasStarted,
+    unseeded,
+    hasStarted: false,
+    ...rest,
   });
   const results = await Promise.all(checks.map((check) => runCheck(check)));
   return { results, restored, problems: results.filter(({ result }) => result !== 'pass') };
@@ -72,7 +77,7 @@ describe('the baseline of a mount', needs('root', 'unshare', 'python3', 'sqlite3
     ['equal copies on two nodes', { seed: 'echo 1 | tee a/x b/x', job: COPY, nodes: ['a', 'b'] }],
     [
       'a log that the restored application rotates',
-      { job: `${COPY}; mv new/01.log new/02.log`, hasStarted: true },
+      { own: 'touch a/01.log', job: `${COPY}; mv new/01.log new/02.log`, hasStarted: true },
     ],
     [
       'a database that is dumped as SQL',
@@ -140,3 +145,63 @@ describe('the baseline of a mount', needs('root', 'unshare', 'python3', 'sqlite3
     ]);
   });
 });
+
+describe(
+  'data that is read after the application has started',
+  needs('root', 'unshare', 'python3', 'sqlite3'),
+  () => {
+    const own = `mkdir a/run; echo started > a/app.log; echo 7 > a/run/worker-a; echo '[]' > a/cards.json
+    sqlite3 a/app.db "CREATE TABLE notes (id INTEGER PRIMARY KEY, body); CREATE TABLE workers (name PRIMARY KEY, boots);
+    INSERT INTO workers VALUES ('a', 1)"`;
+    const seed = `mkdir a/uploads; echo invoice | tee a/uploads/1.txt a/uploads/2.txt a/session; echo '[1]' > a/cards.json
+    sqlite3 a/app.db "INSERT INTO notes VALUES (1, 'milk'), (2, 'tea')"; touch -d yesterday a/*.* a/session a/*/*`;
+    const sql = (text: string): string => `sqlite3 app.db "${text}"`;
+    /** The session changes by itself during the job. */
+    const judge = async (start: string, more: Partial<Case>): Promise<string> => {
+      const job = `echo more >> a/session; ${COPY}; cd new; ${start}`;
+      const { problems } = await drill({ own, seed, job, hasStarted: true, ...more });
+      return problems.map(({ result, reasons }) => `${result} ${reasons?.[0]?.code}`).join() || 'pass';
+    };
+    const [DESTROYED, UNCLEAR] = ['fail data-destroyed', 'unproven data-rewritten'];
+
+    test.for<[string, string, string, string]>([
+      ['empties a fixture', ': > uploads/1.txt', DESTROYED, DESTROYED],
+      ['removes a fixture', 'rm uploads/1.txt; touch uploads/new', DESTROYED, 'fail files-missing'],
+      ['deletes seeded rows', sql('DELETE FROM notes'), DESTROYED, 'fail rows-lost'],
+      ['overwrites a fixture', 'echo a placeholder > uploads/1.txt', UNCLEAR, UNCLEAR],
+      ['replaces a numbered fixture', 'rm uploads/1.txt; touch uploads/3.txt', UNCLEAR, UNCLEAR],
+      ['empties seeded rows', sql("UPDATE notes SET body = ''"), UNCLEAR, UNCLEAR],
+      ['resets a file that `seed` has filled', "echo '[]' > cards.json", UNCLEAR, UNCLEAR],
+      ['empties a file of its own', ': > cards.json', UNCLEAR, UNCLEAR],
+      ['removes a file of its own', 'rm run/worker-a', UNCLEAR, 'fail files-missing'],
+      ['replaces a file of its own', 'mv run/worker-a run/worker-x', 'pass', 'fail files-missing'],
+      ['replaces a row of its own', sql("UPDATE workers SET name = 'b'"), 'pass', 'fail rows-lost'],
+      ['removes what changed by itself', 'rm session', 'pass', 'fail files-missing'],
+      ['empties what changed by itself', ': > session', 'pass', 'pass'],
+      [
+        'writes to its own log and rows',
+        `echo again >> app.log; ${sql('UPDATE workers SET boots = 2')}`,
+        'pass',
+        'pass',
+      ],
+    ])('an application that %s', async ([, start, afterExactReading, afterRunbook]) => {
+      expect(await judge(start, { turn: 'after-start' })).toBe(afterExactReading);
+      expect(await judge(start, {})).toBe(afterRunbook);
+    });
+
+    test('holds only fixtures to their content before the application starts', async () => {
+      expect(await judge('rm run/worker-a; echo stopped >> app.log', { turn: 'before-start' })).toBe('pass');
+      expect(await judge('echo other > uploads/1.txt', { turn: 'before-start' })).toBe('fail files-changed');
+    });
+
+    test('prints the entries of `rewrites` that decide a doubt, and excuses nothing beside them', async () => {
+      const start = `echo other > uploads/1.txt; ${sql("UPDATE notes SET body = ''")}`;
+      const { problems } = await drill({ own, seed, job: `${COPY}; cd new; ${start}`, hasStarted: true });
+      const rewrites = problems.flatMap(({ detail }) => /`rewrites: \[ (.*) ]`/.exec(detail)?.[1] ?? []);
+      expect(rewrites).toEqual(['data/uploads/1.txt', 'data/app.db/notes']);
+      expect(await judge(start, { rewrites })).toBe('pass');
+      expect(await judge(': > uploads/1.txt', { rewrites: ['data/uploads/'] })).toBe('pass');
+      expect(await judge(': > uploads/1.txt', { rewrites: ['data/upload'] })).toBe(DESTROYED);
+    });
+  },
+);

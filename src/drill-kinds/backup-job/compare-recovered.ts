@@ -1,10 +1,9 @@
 // The checks of the data after a recovery: what was restored has to match the backup, and what has survived has to be intact and current.
-import type { Aspect } from '../../model/aspect.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import { currentRun } from '../../drill/current-run.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import { baselineChecks, survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
-import { selectData } from '../../pipeline/verify/baseline/job/data-set.ts';
+import { type DataSet, selectData } from '../../pipeline/verify/baseline/job/data-set.ts';
 import { savesInTime } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import {
@@ -14,6 +13,8 @@ import {
 } from '../../pipeline/verify/baseline/job/placement/anonymous-volumes.ts';
 import { placementChecks } from '../../pipeline/verify/baseline/job/placement/stay-with-data.ts';
 import { managersReachable } from '../../pipeline/verify/baseline/swarm/managers.ts';
+import { readLogins } from '../../pipeline/verify/baseline/stack/logins.ts';
+import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { step } from '../../support/trace.ts';
 import { joinGroups, type TargetGroup } from './layout.ts';
 import type { Struck } from './strike.ts';
@@ -27,7 +28,7 @@ interface Compared {
 
 export async function compareRecovered(
   struck: Struck,
-  loses: readonly Aspect[] | undefined,
+  { loses, rewrites }: Pick<BackupDrill, 'loses' | 'rewrites'>,
 ): Promise<Compared> {
   const { recovery, failure, lastMarker, damaged } = struck;
   const { backup, whole, groups, session } = recovery;
@@ -37,20 +38,15 @@ export async function compareRecovered(
     : [selectData(backup.data, group, true), selectData(backup.data, group, false)];
   // The last restore of a target counts.
   const arrived = whole?.snapshot ?? merge(groups.map(({ snapshot }) => snapshot));
-  const read = (what: string, part: typeof data): Promise<Snapshot> =>
-    step(`read the data that ${what}`, () => readSnapshot(session, part), { harness: true });
+  const all = await readAgain(struck);
 
-  const baseline = { ...backup, data, loses };
-  const asArrived = baselineChecks({
-    ...baseline,
-    restored: arrived,
-    hasStarted: whole?.stacks.runbook !== undefined,
-  });
-  // The user's own code may have gone on after the restore.
-  const asNow = failure.isOwnRecovery
-    ? baselineChecks({ ...baseline, restored: await read('was restored', data), hasStarted: true })
-    : [];
-  const restored = asArrived.map((check, index) => andThen(check, asNow[index]));
+  const baseline = { ...backup, data, loses, rewrites };
+  const isByRunbook = whole?.stacks.runbook !== undefined;
+  const asArrived = baselineChecks({ ...baseline, restored: arrived, hasStarted: isByRunbook });
+  // The user's own code may have gone on after the restore, so more than the application is in question.
+  const turn = failure.isOwnRecovery ? undefined : 'after-start';
+  const asNow = baselineChecks({ ...baseline, restored: all, hasStarted: true, turn });
+  const restored = asArrived.map((check) => joinReadings(check, asNow));
   if (!rest) {
     // The lab has kept each service with its data, so placement is not the cause of any difference.
     const placement = placementChecks(session, recovery.drill.placement);
@@ -58,9 +54,20 @@ export async function compareRecovered(
     return { checks, snapshot: arrived };
   }
 
-  const now = await read('has survived', rest);
+  const now = selectSnapshot(all, rest);
   const survivors = { lastMarker, isDamaged: (subject: string): boolean => damaged.includes(subject) };
-  const survived = survivorChecks({ ...backup, dropped: () => [], data: rest, restored: now, survivors });
+  const ofSurvivors = { ...backup, dropped: () => [], rewrites, survivors };
+  const stopped = merge(groups.flatMap((one) => one.survivors ?? []));
+  const mounts = rest.mounts.filter(({ source }) => stopped.copies.some((one) => one.source === source));
+  const beforeStart = survivorChecks({
+    ...ofSurvivors,
+    data: { ...rest, mounts, servers: [] },
+    restored: stopped,
+    turn: 'before-start',
+  });
+  const survived = survivorChecks({ ...ofSurvivors, data: rest, restored: now }).map((check) =>
+    joinReadings(check, beforeStart),
+  );
   return {
     checks: [...checkSurvival(struck, group), ...restored, ...survived],
     snapshot: merge([arrived, now]),
@@ -102,17 +109,44 @@ const merge = (snapshots: readonly Snapshot[]): Snapshot => ({
   servers: new Map(snapshots.flatMap(({ servers }) => [...servers])),
 });
 
-const fails = (seen: Observation): boolean => 'differences' in seen && seen.differences.length > 0;
+const readings = new WeakMap<Struck, Snapshot>();
 
-/** Returns a check that also fails if the second one does. */
-const andThen = (check: Check, second: Check | undefined): Check =>
-  second
-    ? {
-        ...check,
-        async observe() {
-          const seen = await check.observe();
-          const later = fails(seen) ? seen : await second.observe();
-          return fails(later) ? later : seen;
-        },
-      }
-    : check;
+/** Reads all data once the application runs. A watched drill compares again, after its `tests` may have changed the data. */
+async function readAgain(struck: Struck): Promise<Snapshot> {
+  const { session, backup } = struck.recovery;
+  // A runbook may give the services new passwords.
+  const read = async (): Promise<Snapshot> =>
+    readSnapshot(session, {
+      ...backup.data,
+      ...(struck.recovery.whole?.stacks.runbook && { logins: await readLogins(session) }),
+    });
+  const snapshot =
+    readings.get(struck) ?? (await step('read the data of the running application', read, { harness: true }));
+  readings.set(struck, snapshot);
+  return snapshot;
+}
+
+const selectSnapshot = ({ copies, servers }: Snapshot, data: DataSet): Snapshot => ({
+  copies: copies.filter(({ source }) => data.mounts.some((one) => one.source === source)),
+  servers: new Map(
+    [...servers].filter(([name]) => data.servers.some(({ service }) => service.fullName === name)),
+  ),
+});
+
+const fails = (seen: Observation): boolean => 'differences' in seen && seen.differences.length > 0;
+const doubts = (seen: Observation): boolean => 'unproven' in seen && !seen.isOpen;
+
+/** Returns a check that also has the fault or doubt that another reading of its subject finds. */
+function joinReadings(check: Check, others: readonly Check[]): Check {
+  const other = others.find(({ kind, subject }) => kind === check.kind && subject === check.subject);
+  if (!other) return check;
+  return {
+    ...check,
+    async observe() {
+      const seen = await check.observe();
+      if (fails(seen)) return seen;
+      const second = await other.observe();
+      return fails(second) || (doubts(second) && !doubts(seen)) ? second : seen;
+    },
+  };
+}

@@ -2,6 +2,7 @@
 import { tmpdir } from 'node:os';
 import { runsSql } from '../../databases/recognise.ts';
 import { DEFAULT_LIMIT } from '../../drill/rto.ts';
+import { monotonic } from '../../support/clock.ts';
 import { DrillError, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { showFixtures } from '../../support/redaction/fixtures.ts';
@@ -18,6 +19,7 @@ import { servicesToStart, type Session } from '../../pipeline/deploy/session.ts'
 import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { awaitHealthchecks } from '../../pipeline/deploy/healthchecks.ts';
 import { type DataSet, findDataSet } from '../../pipeline/verify/baseline/job/data-set.ts';
+import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import type { JobDrill } from './read-job.ts';
 import { registerSecrets } from '../../pipeline/backup/job/secrets.ts';
 import { awaitApplication } from './services.ts';
@@ -27,6 +29,10 @@ export interface Seeded {
   readonly session: Session;
   readonly storage: OpenStorage;
   readonly data: DataSet;
+  /** What the application has created by itself. Undefined without `seed`. */
+  readonly unseeded: Snapshot | undefined;
+  /** When the services were started, on the monotonic clock. */
+  readonly startedAt: number;
   /** The values of external secrets and configs. */
   readonly externals: readonly ReadValue[];
   /** A private directory of this machine, for the copy of the backup. */
@@ -51,20 +57,24 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });
   const session = { ...plain, reach: storage.reach };
-  const { started, externals } = await step('start the stack', () => start(drill, session)).catch(
+  const { started, ...ofStart } = await step('start the stack', () => start(drill, session)).catch(
     asMistake(NOT_STARTED, START_HINT),
   );
-  await drill.seed(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
+  const readUnseeded = async (): Promise<Snapshot> =>
+    readSnapshot(session, await findDataSet(session, { ...drill.declarations, withAccounts: false }));
+  const unseeded =
+    drill.seed && (await step('record the data without fixtures', readUnseeded, { harness: true }));
+  await drill.seed?.(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
   const data = await step('list the volumes and databases', () => findDataSet(session, drill.declarations));
   const canStart = (key: string): Before => (started.has(key) ? 'works' : 'fails');
-  return { session, storage, data, externals, directory: folder.path, canStart };
+  return { session, storage, data, unseeded, ...ofStart, directory: folder.path, canStart };
 }
 
 /** `started` has the keys of the services that run, and of their open ports. */
 async function start(
   { read: { drill, base } }: JobDrill,
   session: Session,
-): Promise<Pick<Seeded, 'externals'> & { readonly started: ReadonlySet<string> }> {
+): Promise<Pick<Seeded, 'externals' | 'startedAt'> & { readonly started: ReadonlySet<string> }> {
   const { swarm, stacks, nodes } = session;
   for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
   const deployment = deploymentOf(session);
@@ -75,13 +85,14 @@ async function start(
   );
   await deployment.deploy(externals);
   await deployment.release(scaled(DEFAULT_LIMIT));
+  const startedAt = monotonic();
   const services = await awaitApplication(session, () => 'unknown');
   const [reason] = services.flatMap(({ seen: [{ trouble }] }) => trouble?.reason ?? []);
   if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, withScaleHint(START_HINT));
   await awaitServers(swarm, servicesToStart(session).filter(runsSql), ON_EMPTY_VOLUMES);
   await awaitHealthchecks(session);
   const keys = services.flatMap(({ seen }) => seen).flatMap(({ key, trouble }) => (trouble ? [] : key));
-  return { started: new Set(keys), externals };
+  return { started: new Set(keys), externals, startedAt };
 }
 
 const NOT_STARTED = 'the stack does not start on empty volumes';

@@ -21,7 +21,8 @@ export interface JobDrill {
   readonly read: ReadDrill;
   readonly storage: StoragePlan;
   readonly job: PlannedJob;
-  readonly seed: Seed;
+  /** Undefined without fixtures. */
+  readonly seed: Seed | undefined;
   /** The mounted files that the nodes get from the working tree. */
   readonly ofProject: readonly ProjectPath[];
   /** What `listDataMounts` needs to know of the drill. */
@@ -58,7 +59,7 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
     read,
     storage,
     job,
-    seed: planSeed(written.seed ?? [], read, base),
+    seed: written.seed && planSeed(written.seed, read, base),
     ofProject,
     declarations,
     layout,

@@ -1,11 +1,15 @@
 // Waits for the application of a backup job drill, before the fixtures are loaded and after the restore.
-import { monotonic } from '../../support/clock.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Check } from '../../model/check.ts';
+import { monotonic, seconds } from '../../support/clock.ts';
 import {
   lookAtService,
   type SeenService,
 } from '../../pipeline/verify/application/services/look-at-service.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
 import { startDeadlines } from '../../pipeline/verify/application/services/start-deadlines.ts';
+import { isAnswer, type Working } from '../../pipeline/verify/application/working/look.ts';
+import { answeringServices, type RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { servicesToStart, type Session, withoutSidecars } from '../../pipeline/deploy/session.ts';
 
 /** Waits until each service runs and listens on its published ports. @param canStart as for `startDeadlines` */
@@ -18,4 +22,23 @@ export function awaitApplication(whole: Session, canStart: (key: string) => Befo
   const deadlines = startDeadlines({ startedAt }, canStart);
   const looking = { session, startedAt, answered, deadlines, before: () => 'unknown' as const };
   return Promise.all(services.map((service) => lookAtService(service, looking)));
+}
+
+/** A service that answers has done most of what it does at its start. Reading the data then overlaps the wait for steady services. */
+const STARTED_AFTER = seconds(4);
+
+/** Waits until the recovered services have had the time to change their data. @param steady the check that waits until they are steady */
+export async function awaitStarted(
+  restored: RestoredStacks,
+  working: readonly Working[],
+  steady: Check | undefined,
+): Promise<void> {
+  const answered = answeringServices(restored);
+  const allAnswer = working.every(
+    ({ service, ports }) =>
+      answered.has(service.fullName) || service.database !== undefined || [...ports.values()].some(isAnswer),
+  );
+  const left = Math.max(0, restored.startedAt + STARTED_AFTER - monotonic());
+  // The check reports its own error.
+  await Promise.race([steady?.observe().catch(() => undefined), ...(allAnswer ? [sleep(left * 1000)] : [])]);
 }

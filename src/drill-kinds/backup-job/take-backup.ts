@@ -1,6 +1,7 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
 import { join } from 'node:path';
 import { isFinding } from '../../support/errors.ts';
+import { askOwn } from '../../support/own-question.ts';
 import { reportFact, step } from '../../support/trace.ts';
 import { copiesOf } from '../../project/drill-file/targets.ts';
 import { findBackup } from '../stored-backup/find-backup.ts';
@@ -12,6 +13,7 @@ import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/
 import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
 import type { JobPlace } from '../../pipeline/verify/baseline/job/checks.ts';
 import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
+import { findWorking, type Working } from '../../pipeline/verify/application/working/look.ts';
 import { findService } from '../../project/mounts/lookup.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { type Dropped, findDropped } from './dropped.ts';
@@ -27,6 +29,8 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
   readonly dropped: Dropped;
   readonly jobPlaces: readonly JobPlace[];
   readonly marker: string;
+  readonly working: readonly Working[];
+  readonly unseeded: Snapshot;
   readonly before: Snapshot;
   readonly after: Snapshot;
 }
@@ -36,10 +40,18 @@ export const copyIn = (directory: string): string => join(directory, 'backup');
 
 /** @throws DrillError if the job fails, or its backup lacks a restore target: a finding, or `call-not-served` */
 export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
-  const { session, storage, data, directory, canStart } = seeded;
+  const { session, storage, data, directory, canStart, startedAt } = seeded;
   const record = (when: string): Promise<Snapshot> =>
     step(`record the baseline ${when} the job`, () => readSnapshot(session, data), { harness: true });
   const before = await record('before');
+  // Between the readings, so that the logs and sessions that a request changes are seen to change.
+  const look = (earlier?: readonly Working[]): Promise<Working[]> =>
+    step(
+      'see what works',
+      () => askOwn('look at the application', () => findWorking(session, startedAt, earlier)),
+      { harness: true },
+    );
+  const beforeJob = await look();
   await runJob(session, drill.job).catch(async (error: unknown) => {
     throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
   });
@@ -60,9 +72,13 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
     .map((one) => ({ ...one, except: [...one.except, ...restored] }));
   // A volume without a restore target stays empty, and the comparison names it.
   const origins = { ofProject, missingEntries: [], remarks: [] };
-  const found = await step('find the backup', () =>
-    findBackup(read, restorerOf(read), { at: undefined, origins }),
-  ).catch(orUnserved);
+  const [found, working] = await Promise.all([
+    step('find the backup', () => findBackup(read, restorerOf(read), { at: undefined, origins })).catch(
+      orUnserved,
+    ),
+    // A service that has no health check may have been starting at the first look.
+    look(beforeJob),
+  ]);
   const { swarm } = session;
   const dropped = findDropped(found.stored, (source) =>
     swarm.nodes.every((node) => swarm.localDirectory(node, source) !== undefined),
@@ -76,6 +92,8 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
     directory,
     canStart,
     marker,
+    working,
+    unseeded: seeded.unseeded ?? before,
     before,
     after,
   };

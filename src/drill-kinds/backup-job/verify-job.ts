@@ -8,6 +8,7 @@ import { coverageOfStack } from '../../pipeline/verify/checks/coverage.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
 import { askRestored } from '../../pipeline/verify/expect/ask-restored.ts';
 import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
+import { awaitBack, worksAsBefore } from '../../pipeline/verify/application/working/is-back.ts';
 import type { ReadDrill } from '../stored-backup/read-drill.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 import { survivingMarkers } from '../../pipeline/verify/baseline/job/checks.ts';
@@ -20,10 +21,12 @@ import { compareRecovered } from './compare-recovered.ts';
 import type { Recovery } from './recovery/recovery.ts';
 import type { Struck } from './strike.ts';
 import { servicesToStart, withoutSidecars } from '../../pipeline/deploy/session.ts';
-import { awaitApplication } from './services.ts';
+import { awaitApplication, awaitStarted } from './services.ts';
 
 /** Returns further checks of the recovered application. They run after the comparison with the baseline. */
 export type Verify = (app: RunningApp) => readonly Check[] | Promise<readonly Check[]>;
+
+const isSteadiness = ({ kind }: Check): boolean => kind === 'services-run';
 
 /** @param read as it is now: a watched drill may have new expectations */
 export async function verifyJob(
@@ -47,19 +50,30 @@ export async function verifyJob(
   const isRunning = services.flatMap(listTrouble).length === 0;
   if (!whole && isRunning)
     await awaitServers(session.swarm, servicesToStart(session).filter(runsSql), inRecovery(patientLimit()));
+  const isAnswering = isRunning && answers.every(({ reply }) => reply.holds);
+  const back = once(() =>
+    step('wait for health checks and front pages', () => awaitBack(session, backup.working)),
+  );
+  const isUp = isAnswering && (await back()).length === 0;
   const restored = { ...stacks, drill, questions, answers };
   const context = { runner: 'job', drillFile: read.file, reports: undefined } as const;
-  const ofTable = selectChecks({ ...restored, session: withoutSidecars(session) }, context);
-  const compared = once(() => compareRecovered(struck, drill.loses));
+  const ofTable = selectChecks({ ...restored, session: withoutSidecars(session) }, context).map((check) =>
+    isSteadiness(check) ? { ...check, observe: once(() => check.observe()) } : check,
+  );
+  const compared = once(async () => {
+    if (isUp) await awaitStarted(restored, backup.working, ofTable.find(isSteadiness));
+    return compareRecovered(struck, drill);
+  });
   // These name the cause of a difference: a failed line, or an archive with an extra top directory.
   const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
   const isSuite = ({ kind }: Check): boolean => kind === 'own-tests';
   return {
-    isUp: isRunning && answers.every(({ reply }) => reply.holds),
+    isUp,
     checks: async () => [
       ...ofTable.filter(isCause),
       ...(await compared()).checks,
       ...ofTable.filter((check) => !isCause(check) && !isSuite(check)),
+      worksAsBefore(backup.working, back, isAnswering),
       ...readChecks(await verify(new RunningApp(session))),
       ...ofTable.filter(isSuite),
     ],

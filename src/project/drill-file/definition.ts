@@ -294,6 +294,12 @@ const Fields = z.strictObject({
     .array(z.enum([...FILE_ASPECTS, ...DATABASE_ASPECTS, 'keys']))
     .optional()
     .describe('what the backup job does not preserve, and the application does not need'),
+  rewrites: z
+    .array(text)
+    .optional()
+    .describe(
+      'files, directories and tables that the application may change or remove when it starts: `data/queues`, `db/sessions`',
+    ),
   expect: z.array(Expectation).default([]),
   tests: OwnTests.optional().describe('your own test suite: runs once, after all comparisons'),
   nodes: z
@@ -313,7 +319,22 @@ const Fields = z.strictObject({
 });
 export const BackupDrill = Fields.superRefine(
   (
-    { stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest, loses, disaster, restore },
+    {
+      stack,
+      compose,
+      runbook,
+      swarm,
+      nodes,
+      folder,
+      seed,
+      backup,
+      env,
+      manifest,
+      loses,
+      rewrites,
+      disaster,
+      restore,
+    },
     context,
   ) => {
     const refuse = (field: string, message: string): void =>
@@ -337,8 +358,9 @@ export const BackupDrill = Fields.superRefine(
         'disaster',
         'expected a job in `backup`: a drill of a stored backup always starts on empty nodes',
       );
-    if (loses !== undefined && backup === undefined)
-      refuse('loses', 'expected a job in `backup`: a stored backup is not compared with fixtures');
+    for (const [field, value] of Object.entries({ loses, rewrites }))
+      if (value !== undefined && backup === undefined)
+        refuse(field, 'expected a job in `backup`: a stored backup is not compared with fixtures');
     if (backup !== undefined && stack === undefined && compose === undefined)
       refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');
     if (backup !== undefined && typeof manifest === 'string')

@@ -11,7 +11,7 @@ import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import type { Session } from '../../../pipeline/deploy/session.ts';
 import { restoreData, startOthers } from '../../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
-import type { Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
+import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { selectData } from '../../../pipeline/verify/baseline/job/data-set.ts';
 import { locateCopies } from '../../../pipeline/verify/baseline/job/locate.ts';
 import {
@@ -32,6 +32,8 @@ export interface RestoredGroup {
   readonly data: RestoredData;
   /** Of these targets only, read before the application started. */
   readonly snapshot: Snapshot;
+  /** The files of the other targets, if no service ran. A database server would have to start first. */
+  readonly survivors?: Snapshot | undefined;
 }
 
 interface Context {
@@ -54,6 +56,11 @@ export async function restoreGroup(
   context: Context,
 ): Promise<Omit<RestoredGroup, 'group'>> {
   const isRedeployed = await deployAgain(session, context.externals);
+  const files = { ...selectData(context.backup.data, group, false), servers: [] };
+  const survivors =
+    isRedeployed && files.mounts.length > 0
+      ? await context.recorder.pause('read the files that have survived', () => readSnapshot(session, files))
+      : undefined;
   const restored =
     group.names.length === 0
       ? NOTHING
@@ -68,7 +75,7 @@ export async function restoreGroup(
       () => deploymentOf(session).release(recoveryLimit()),
       startCommand(session),
     );
-  return restored;
+  return { ...restored, survivors };
 }
 
 async function replaceData(

@@ -61,6 +61,9 @@ const KEEP_DATA =
 const AFTER_FAILURE =
   'Run the drill with `--keep`, which leaves the lab running, and read the log of the service that failed. Check that its restart policy and its placement constraints let it start again after this failure.';
 
+const FIX_START =
+  'Look for what deletes or overwrites this data when the application starts, such as an entrypoint, a migration or a cleanup task. To inspect the application, run the drill with `--keep`, which leaves the lab running.';
+
 const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
 const AFTER_BACKUP = 'The other failures above may be the cause. Fix them first, and run the drill again.';
 
@@ -92,6 +95,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'application-answers':
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
   'services-run': READ_LOG,
+  'works-as-before': AFTER_FAILURE,
   'own-tests':
     'The report has the output of the command under `tests` in the drill file. To debug the tests against the restored application, run the drill with `--keep`, which leaves the lab running.',
 };
@@ -132,6 +136,7 @@ function adviseOnCheck(check: CheckResult, report: Report): string {
   const { kind } = identifyCheck(check);
   const ofUpgrade = adviseOnFailedUpgrade(check, report);
   if (ofUpgrade !== undefined) return ofUpgrade;
+  if (check.reasons?.some(({ code }) => code === 'data-destroyed')) return FIX_START;
   if (kind === 'expectation') return adviseOnExpectation(report);
   if (reportsLostBackups(check)) return LOST_BACKUPS;
   if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;

@@ -10,6 +10,8 @@ export interface Versions {
   /** The same data after the backup job. What has changed meanwhile may be in the backup in either state. */
   readonly after?: Items | undefined;
   readonly restored: Items;
+  /** The same data before the fixtures were loaded. It is only passed on. */
+  readonly unseeded?: Items | undefined;
 }
 
 /** One aspect that an item has. */
@@ -23,6 +25,9 @@ export interface Seen {
 export interface Judged {
   readonly item: Item;
   readonly restored?: Item | undefined;
+  readonly unseeded?: Item | undefined;
+  /** Of a missing item: whether it changed during the backup job. */
+  readonly wasWritten?: boolean;
   /** `volatile`: changed during the backup job. `rewritten`: changed by the restored application. */
   readonly outcome: 'in both' | 'missing' | 'extra' | 'volatile' | 'rewritten';
   /** For rows that all have the same outcome, how many they are. */
@@ -37,7 +42,7 @@ const LOCK_FILE = /[./](?:pid|lock)$/i;
 
 /** Calls `take` with each item in the order of the keys, and with the rows of a table after that table. */
 export async function compare(
-  { before, after, restored }: Versions,
+  { before, after, restored, unseeded = [] }: Versions,
   policy: Policy,
   take: Take,
 ): Promise<void> {
@@ -48,15 +53,17 @@ export async function compare(
   const isRemoved = ({ kind, name }: Item): boolean =>
     kind === 'table' || kind === 'directory' || (kind === 'file' && removed.has(posix.dirname(name)));
 
-  await join([before, after ?? [], restored], ([was, later, is]) => {
-    const item = (was ?? later ?? is) as Item;
+  await join([before, after ?? [], restored, unseeded], ([was, later, is, first]) => {
+    const item = was ?? later ?? is;
+    if (!item) return undefined;
     const then = after ? later : was;
     const isPart = item.partOf?.some((name) => absent.has(name));
     if (isPart || (!was !== !is && (item.kind === 'definition' || item.kind === 'privilege')))
       absent.add(item.name);
     if (isPart) return undefined;
     if (was && !then && item.kind === 'directory') removed.add(item.name);
-    const judged = judge(was, was && !then && !is && isRemoved(was) ? was : then, is, policy);
+    const plain = judge(was, was && !then && !is && isRemoved(was) ? was : then, is, policy);
+    const judged = first ? { ...plain, unseeded: first } : plain;
     take(judged);
     return item.rows && compareRows(judged, then, policy, take);
   });
@@ -74,7 +81,7 @@ function judge(was: Item | undefined, then: Item | undefined, is: Item | undefin
   if (!is)
     return wasWritten && kind === 'file' && LOCK_FILE.test(`/${name}`)
       ? volatile
-      : onOneSide(was, 'missing', policy);
+      : { ...onOneSide(was, 'missing', policy), wasWritten };
   if (differs(then) || (wasWritten && differs(is))) return volatile;
   const seen = compareAspects(was, is, policy).map((one) =>
     one.weight && then !== was && isExcused(one.aspect, was, then, is) ? { ...one, weight: undefined } : one,
@@ -129,7 +136,7 @@ function onOneSide(item: Item, outcome: 'missing' | 'extra', policy: Policy): Ju
 
 /** Reads single rows only if the table is in all versions, and its digests differ. */
 async function compareRows(table: Judged, then: Item | undefined, policy: Policy, take: Take): Promise<void> {
-  const { item, restored, outcome, seen } = table;
+  const { item, restored, unseeded, outcome, seen } = table;
   const [was, later, is] = [item.rows, then?.rows, restored?.rows];
   if (!was) return;
   const row: Item = { ...item, kind: 'row' };
@@ -144,5 +151,6 @@ async function compareRows(table: Judged, then: Item | undefined, policy: Policy
   const differs = parts.map(({ digest }, at) => otherParts.some((all) => all[at]?.digest !== digest));
   takeEqual(parts.reduce((sum, { count }, at) => sum + (differs[at] ? 0 : count), 0));
   const after = later === was ? undefined : later.items(differs);
-  await compare({ before: was.items(differs), after, restored: is.items(differs) }, policy, take);
+  const versions = { before: was.items(differs), after, restored: is.items(differs) };
+  await compare({ ...versions, unseeded: unseeded?.rows?.items(differs) }, policy, take);
 }

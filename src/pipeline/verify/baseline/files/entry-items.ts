@@ -53,6 +53,9 @@ function toItem(entry: Entry): Item {
   };
 }
 
+export const isEmptyFile = (item: Item | undefined): boolean =>
+  item?.aspects.content?.startsWith('0 bytes ') === true;
+
 function valueOf({ type, size, sha256, target = '', device }: Entry): string {
   if (sha256 !== undefined) return `${size} bytes with SHA-256 ${sha256}`;
   return type === 'l' ? nameOf(target) : (device ?? 'there');

@@ -20,6 +20,7 @@ import { labelOf } from '../stack/data-mounts.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
 import { observe, type Subject, type Version } from './observe.ts';
+import type { Turn } from './rewrites/rewrites.ts';
 import type { Snapshot } from './snapshot.ts';
 import { found as foundOfFailure } from './wording.ts';
 
@@ -28,10 +29,16 @@ export interface Baseline {
   readonly before: Snapshot;
   readonly after: Snapshot;
   readonly restored: Snapshot;
+  /** Before the fixtures were loaded. Default: everything is a fixture. */
+  readonly unseeded?: Snapshot | undefined;
   /** The id of the marker that was written before the job. */
   readonly marker: string;
   /** Whether the application ran before `restored` was read, as it does with a runbook. */
   readonly hasStarted: boolean;
+  /** Set if the same data is read twice. */
+  readonly turn?: Turn | undefined;
+  /** What the drill lets the application rewrite. */
+  readonly rewrites?: readonly string[] | undefined;
   /** Set if `restored` is data that nothing has restored. */
   readonly survivors?: Survivors;
   /** Where the steps of the job ran. A script has no service. */
@@ -105,6 +112,8 @@ const addToJob = (key: string, { hasStarted }: Baseline): string =>
 /** The application keeps running during the job, so the backup may have more than the baseline. */
 const policyOf = ({ loses }: Baseline): Policy => ({ loses, toleratesExtra: true });
 
+const startOf = ({ hasStarted, turn, rewrites = [] }: Baseline) => ({ hasStarted, turn, rewrites });
+
 const rowsCheck = (subject: string, observeRows: Check['observe']): Check => ({
   kind: 'baseline-rows',
   ruleFiles: [OWN_RULES, ...COMPARISON_RULES.databases],
@@ -121,8 +130,8 @@ function databaseSubject(
   baseline: Baseline,
   label: string,
   advice: string | undefined,
-  [before, after, ...restored]: readonly (Reading | undefined)[],
-): Omit<Subject, 'name' | 'unit' | 'hasTarget' | 'survived'> {
+  [unseeded, before, after, ...restored]: readonly (Reading | undefined)[],
+): Omit<Subject, 'name' | 'path' | 'unit' | 'hasTarget' | 'survived'> {
   const toVersion = ({ items, markers, error, bytes }: Reading): Version => ({
     items: () => [items],
     error,
@@ -133,11 +142,12 @@ function databaseSubject(
   });
   return {
     label,
+    unseeded: unseeded && toVersion(unseeded),
     before: before && toVersion(before),
     after: after && toVersion(after),
     restored: restored.flatMap((one) => (one ? toVersion(one) : [])),
     policy: policyOf(baseline),
-    hasStarted: baseline.hasStarted,
+    ...startOf(baseline),
     describe: (tally) => describeDatabase(tally, label),
     describeLoss: (tally) =>
       found('database-not-restored', { database: label, advice, ...missingTables(tally) }),
@@ -161,18 +171,24 @@ function databaseCheck(
       return observed({ compared: 1, differences: [loss], detail: loss });
     }
     if (!isCountable(service)) return notChecked(foundOfData('server-unreadable'));
-    const [before, after, restored] = [baseline.before, baseline.after, baseline.restored].map(
-      ({ servers }) => servers.get(service.fullName),
-    );
+    const [unseeded, before, after, restored] = [
+      baseline.unseeded,
+      baseline.before,
+      baseline.after,
+      baseline.restored,
+    ].map((one) => one?.servers.get(service.fullName));
     if (before instanceof DrillError || after instanceof DrillError)
       return unproven(
         found('baseline-unreadable', { error: reasonOf(before instanceof DrillError ? before : after) }),
       );
     if (restored instanceof DrillError) throw restored;
-    const readings = [before, after, restored].map((one) => one?.get(name));
+    const readings = [unseeded, before, after, restored].map((one) =>
+      one instanceof DrillError ? undefined : one?.get(name),
+    );
     return observe({
       ...databaseSubject(baseline, label, advice, readings),
       name: key,
+      path: key,
       survived: survivalOf(baseline, key),
       unit: name === '' ? 'key' : 'row',
       hasTarget,
@@ -181,10 +197,10 @@ function databaseCheck(
 }
 
 function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
-  const { marker, hasStarted, dropped } = baseline;
+  const { marker, dropped } = baseline;
   const { name, source, hasTarget } = mount;
-  const [before, after] = [baseline.before, baseline.after].map(
-    ({ copies }) => copies.find((copy) => copy.source === source && copy.node === node)?.files,
+  const [unseeded, before, after] = [baseline.unseeded, baseline.before, baseline.after].map(
+    (one) => one?.copies.find((copy) => copy.source === source && copy.node === node)?.files,
   );
   const restored = baseline.restored.copies
     .filter((copy) => copy.source === source)
@@ -211,13 +227,15 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
     observe: () =>
       observe({
         name: name + where,
+        path: name,
         label,
+        unseeded: unseeded && toVersion(unseeded),
         before: before && toVersion(before),
         after: after && toVersion(after),
         restored: restored.map(toVersion),
         unit: 'file',
         hasTarget,
-        hasStarted,
+        ...startOf(baseline),
         survived: survivalOf(baseline, name + where),
         policy: { ...policyOf(baseline), dropped: (path) => dropped?.(source, path) ?? [] },
         describe: (tally) =>
@@ -232,12 +250,13 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
   };
   const databases = [...(before?.databases?.keys() ?? [])].map((path) => {
     const file = nameOfDatabase(name, path);
-    const readings = [before, after, ...restored].map((one) => one?.databases?.get(path));
+    const readings = [unseeded, before, after, ...restored].map((one) => one?.databases?.get(path));
     const subject = databaseSubject(baseline, `database ${file}${where}`, undefined, readings);
     return rowsCheck(file + where, () =>
       observe({
         ...subject,
         name: file + where,
+        path: file,
         unit: 'row',
         hasTarget,
         survived: survivalOf(baseline, file + where),

@@ -30,9 +30,12 @@ export interface Server extends Omit<SelectedServer, 'targets'> {
   readonly users: readonly string[];
 }
 
-export async function findDataSet(session: Session, options: Declarations): Promise<DataSet> {
+export async function findDataSet(
+  session: Session,
+  { withAccounts = true, ...options }: Declarations & { readonly withAccounts?: boolean },
+): Promise<DataSet> {
   const selected = selectServers(session, options.targets);
-  const hasAccounts = selected.some(({ service }) => runsSql(service));
+  const hasAccounts = withAccounts && selected.some(({ service }) => runsSql(service));
   const logins = hasAccounts ? await readLogins(session) : { passwords: new Map(), words: new Set<string>() };
   const [containers, servers] = await Promise.all([
     inspectContainers(session),
@@ -91,6 +94,7 @@ async function withDatabases(
       name,
       hasTarget: loaded.includes(name) || (isWhole && names.length === 1),
     }));
-    return { ...server, databases, users: findUsers(await source.readAccounts(), logins) };
+    const users = logins.words.size > 0 ? findUsers(await source.readAccounts(), logins) : [];
+    return { ...server, databases, users };
   });
 }

@@ -11,7 +11,8 @@ import { countData, type Described, observeTally } from '../compare/observe.ts';
 import { Tally } from '../compare/tally.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
 import { showPath } from '../files/entry-list.ts';
-import { excuseRewrites } from './rewrites.ts';
+import { judgeRewrites, type Rewrites, type Turn } from './rewrites/rewrites.ts';
+import { found as foundOfStart } from './rewrites/wording.ts';
 import { found } from './wording.ts';
 
 /** A database or a copy of a mount at one time. */
@@ -32,15 +33,22 @@ export interface Version {
 
 export interface Subject {
   readonly name: string;
+  /** As `rewrites` in the drill names it. */
+  readonly path: string;
   /** In a sentence. */
   readonly label: string;
   readonly before: Version | undefined;
   readonly after: Version | undefined;
+  /** Before the fixtures were loaded. */
+  readonly unseeded: Version | undefined;
   /** A mount may have a copy on each node. One of them has to match. */
   readonly restored: readonly Version[];
   readonly unit: 'row' | 'file' | 'key';
   readonly hasTarget: boolean;
   readonly hasStarted: boolean;
+  readonly turn: Turn | undefined;
+  /** What the drill lets the application rewrite. */
+  readonly rewrites: readonly string[];
   /** Set for data that was not restored. Of data that the failure has `damaged`, no change is put down to the application. */
   readonly survived: 'untouched' | 'damaged' | undefined;
   readonly policy: Policy;
@@ -50,10 +58,11 @@ export interface Subject {
 }
 
 export async function observe(subject: Subject): Promise<Observation> {
-  const { before, restored, hasStarted, survived } = subject;
+  const { path, before, restored, hasStarted, turn, survived } = subject;
+  const hasCounts = subject.unit === 'key' && (survived === 'untouched' || turn !== undefined);
   // When MariaDB starts, it gives back the numbers that a bulk insert has reserved and not used.
   const policy: Policy =
-    survived === 'untouched' ? { ...subject.policy, skips: ['sequences'] } : subject.policy;
+    survived === 'untouched' && !hasCounts ? { ...subject.policy, skips: ['sequences'] } : subject.policy;
   if (!before) return notChecked(foundOfData('not-in-baseline'));
   const error = before.error ?? subject.after?.error;
   if (error !== undefined)
@@ -66,22 +75,23 @@ export async function observe(subject: Subject): Promise<Observation> {
   const isWiped = before.hasMarker && !subject.after?.hasMarker;
   const isUnchanged = before.digest !== undefined && before.digest === subject.after?.digest;
   const after = isWiped || isUnchanged ? undefined : subject.after;
+  const isRewritten = hasStarted && survived !== 'damaged';
+  const rewriting = { path, declared: subject.rewrites, turn, hasCounts };
   const results: Observation[] = [];
   for (const copy of restored.length > 0 ? restored : [undefined]) {
     const versions = (): Versions => ({
       before: before.items(),
       after: after?.items(),
       restored: copy?.items() ?? [],
+      unseeded: isRewritten ? subject.unseeded?.items() : undefined,
     });
     const tally = new Tally();
-    const isRewritten = hasStarted && survived !== 'damaged';
-    await compare(
-      versions(),
-      policy,
-      isRewritten ? await excuseRewrites(versions(), tally.take) : tally.take,
-    );
+    const rewrites = isRewritten ? await judgeRewrites(versions(), rewriting, tally.take) : undefined;
+    await compare(versions(), policy, rewrites?.take ?? tally.take);
     results.push(
-      copy?.error === undefined ? judge(subject, copy, tally) : unreadable(subject.label, copy.error),
+      copy?.error === undefined
+        ? judge(subject, copy, tally, rewrites)
+        : unreadable(subject.label, copy.error),
     );
   }
   const best = results.reduce((a, b) => (mismatchedIn(b) < mismatchedIn(a) ? b : a));
@@ -95,7 +105,7 @@ export async function observe(subject: Subject): Promise<Observation> {
     const fault = found('data-rolled-back', { subject: subject.label });
     return observed({ compared: 1, differences: [fault], detail: fault });
   }
-  if (hasStarted && !survived && lacksMarker && mismatchedIn(best) === 0)
+  if (hasStarted && !survived && !turn && lacksMarker && mismatchedIn(best) === 0)
     return unproven(foundOfData('marker-not-restored'));
   return 'unproven' in best || best.compared > 0 ? best : notChecked(foundOfData('no-stable-data'));
 }
@@ -103,22 +113,28 @@ export async function observe(subject: Subject): Promise<Observation> {
 const mismatchedIn = (seen: Observation): number =>
   'unproven' in seen ? 0 : (seen.mismatched ?? seen.differences.length);
 
-function judge(subject: Subject, restored: Version | undefined, tally: Tally): Observation {
-  const { name, unit, before, after, hasTarget, hasStarted, survived } = subject;
+function judge(
+  subject: Subject,
+  restored: Version | undefined,
+  tally: Tally,
+  rewrites: Rewrites | undefined,
+): Observation {
+  const { name, unit, before, after, hasTarget, hasStarted, turn, survived } = subject;
   const wasMarked = Boolean(before?.hasMarker && after?.hasMarker);
   const lacksMarker = wasMarked && !restored?.hasMarker;
   const amounts = tally.amountsOf(unit === 'file' ? 'file' : 'row');
   const { equal, changed, missing, notCompared } = amounts;
   // Without an entry in `restore` or a runbook, equal data comes from the image, the project or an init script.
-  const isFromBackup = (hasTarget || hasStarted) && equal + changed > 0;
+  const isFromBackup = turn === 'after-start' || ((hasTarget || hasStarted) && equal + changed > 0);
   const isLost = (!restored && tally.mismatched > 0) || (lacksMarker && !isFromBackup);
   const ofRestore = isLost
     ? { faults: [subject.describeLoss(tally)], warnings: [] }
     : subject.describe(tally);
-  const described =
+  const ofFailure =
     survived && ofRestore.faults.length > 0
       ? { ...ofRestore, faults: [describeDamage(subject, tally)] }
       : ofRestore;
+  const described = rewrites && !isLost ? addRewrites(ofFailure, subject, restored, rewrites) : ofFailure;
   const hasMarker = wasMarked && !lacksMarker;
   const compared = Math.max(tally.compared, described.faults.length) + Number(hasMarker);
   const lost = { equal: 0, changed: 0, added: 0, missing: equal + changed + missing, notCompared };
@@ -135,6 +151,25 @@ function judge(subject: Subject, restored: Version | undefined, tally: Tally): O
         ? `${count(equal, unit)}${hasMarker ? ' and the marker' : ''} ${survived ? 'survived' : 'restored'} unchanged`
         : `${compared} compared, nothing is missing`,
   });
+}
+
+/** Names the application as the cause if the data is known to have reached it, or if a file was emptied. */
+function addRewrites(
+  described: Described,
+  { label: subject, turn, survived }: Subject,
+  restored: Version | undefined,
+  rewrites: Rewrites,
+): Described {
+  const [lost, unclear] = [rewrites.lost.list(), rewrites.unclear.list()];
+  const doubts = [
+    ...(described.doubts ?? []),
+    ...(unclear ? [foundOfStart('data-rewritten', { subject, ...unclear })] : []),
+  ];
+  const hasArrived = turn === 'after-start' || (survived !== undefined && restored?.isCurrent === true);
+  if (!lost || turn === 'before-start' || !(hasArrived || rewrites.hasEmptied))
+    return { ...described, doubts };
+  const destroyed = foundOfStart('data-destroyed', { subject, ...lost });
+  return { ...described, doubts, faults: [destroyed, ...(hasArrived ? [] : described.faults)] };
 }
 
 /** The findings of a restore would blame the backup. */
