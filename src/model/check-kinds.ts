@@ -68,6 +68,7 @@ export const COMPARISON_RULES = {
   files: [...ofBaseline('compare/', 'files/'), 'model/access.ts'],
   databases: [
     ...ofBaseline('compare/', 'stack/logins.ts', 'stack/read-databases.ts'),
+    'pipeline/deploy/logins.ts',
     ...DATABASE_RULES.items,
   ],
 };
@@ -164,6 +165,7 @@ export type CheckKind =
   | 'database-has-rows'
   | 'database-intact'
   | 'no-new-database'
+  | 'database-logins'
   | 'store-has-data'
   | 'tar-in-place'
   | 'file-access'

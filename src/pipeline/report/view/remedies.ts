@@ -167,12 +167,17 @@ function adviseOnExpectation({ checks, runbooks, job }: Report): string {
 }
 
 const IN_THE_LAB =
-  'The drill cannot tell the cause. Either the restored data is damaged, or the data has a setting that needs the internet, which the lab cannot reach. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the data is damaged, repair the backup. If the service only needs the internet, run the suggested `accept` command.';
+  'The drill cannot tell the cause. The restored data may be damaged, a key or a file may be in no backup, or the service may need the internet, which the lab cannot reach. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service. If data is damaged or missing, repair the backup. If the service only needs the internet, run the suggested `accept` command, or add the service to `leave-out` in the drill file.';
 const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
 
 const NEW_DATABASE =
   'Make sure that the backup job dumps each database that the application uses, and that the drill file loads each dump into the right database.';
+
+const OF_ACCESS =
+  'Compare the owners and permissions of the files with production. If they differ, make the backup job keep them. If they are the same, run the suggested `accept` command.';
+const OF_PASSWORD =
+  'Give the service the password that its database account has in the backup, and run the drill again.';
 
 export const listDoubtRemedies = (report: Report): Remedy[] =>
   [
@@ -184,5 +189,7 @@ export const listDoubtRemedies = (report: Report): Remedy[] =>
 
 function adviseOnDoubt(check: CheckResult): string {
   if (isOfKind(check, 'no-new-database')) return NEW_DATABASE;
+  if (isOfKind(check, 'file-access')) return OF_ACCESS;
+  if (isOfKind(check, 'database-logins')) return OF_PASSWORD;
   return isOfKind(check, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
 }
