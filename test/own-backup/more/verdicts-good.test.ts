@@ -1,4 +1,4 @@
-// Good backups that look damaged: with a manifest, none needs `accept`. One project has them all, and is drilled three times.
+// Good backups that look damaged: with a manifest, only a purge of over half needs `accept`. One project has them all.
 import { randomBytes } from 'node:crypto';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -80,6 +80,7 @@ async function proposeAges(tables: Tables) {
 describe('a good backup with a manifest', needs('root'), () => {
   let fields: Partial<BackupDrillInput>;
   let first: Report;
+  let purged: Report;
   let next: Report;
 
   beforeAll(async () => {
@@ -103,11 +104,20 @@ describe('a good backup with a manifest', needs('root'), () => {
     await project.removeFiles('store/all/remote', remote.slice(0, 45));
     await backUp({ ...tables, remote: remote.slice(45), recent_requests: [] });
     await project.restic('forget', '--keep-last', '7');
+    purged = await project.drill(fields);
+    await project.program('accept', 'nightly', 'db/remote', '--because', 'a cache', '--by', 'Ada');
     next = await project.drill(fields);
   });
   afterAll(() => project.shop[Symbol.asyncDispose]());
 
-  test('is recovered, also after an edit, a cache purge and ordinary retention', () => {
+  test('is inconclusive when production has purged most of a table', () => {
+    expectVerdict(purged, 'inconclusive', {
+      code: 'table-lost-rows',
+      params: { table: 'remote', before: 60, now: 15 },
+    });
+  });
+
+  test('is recovered, also after an edit, an accepted purge and ordinary retention', () => {
     for (const { verdict, reason } of [first, next]) expect(verdict, reason).toBe('recovered');
     for (const subject of ['settings', 'store']) expect(outcomeOf(next, 'has-all', subject)).toMatch(/^pass/);
     expect(outcomeOf(next, 'has-all', 'db')).toMatch(/^pass: .*remote/);
