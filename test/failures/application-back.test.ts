@@ -79,7 +79,7 @@ await testVariants({
     expected: {
       '': {
         verdict: 'inconclusive',
-        more: ({ reason }) => expect(reason).toContain('`rewrites: [ db/public.orders ]`'),
+        more: ({ reason }) => expect(reason).toContain('`rewrites: [ db/orders ]`'),
       },
     },
   },

@@ -189,6 +189,11 @@ describe(
       expect(await judge(start, {})).toBe(afterRunbook);
     });
 
+    test('doubts a fixture that a restart during the job has emptied, too', async () => {
+      const job = `${COPY}; : > a/uploads/1.txt; : > new/uploads/1.txt`;
+      expect(await judge('', { job, turn: 'after-start' })).toBe(UNCLEAR);
+    });
+
     test('holds only fixtures to their content before the application starts', async () => {
       expect(await judge('rm run/worker-a; echo stopped >> app.log', { turn: 'before-start' })).toBe('pass');
       expect(await judge('echo other > uploads/1.txt', { turn: 'before-start' })).toBe('fail files-changed');

@@ -25,6 +25,8 @@ export interface Seen {
 export interface Judged {
   readonly item: Item;
   readonly restored?: Item | undefined;
+  /** Of a volatile item that is in all versions. */
+  readonly after?: Item | undefined;
   readonly unseeded?: Item | undefined;
   /** Of a missing item: whether it changed during the backup job. */
   readonly wasWritten?: boolean;
@@ -82,7 +84,7 @@ function judge(was: Item | undefined, then: Item | undefined, is: Item | undefin
     return wasWritten && kind === 'file' && LOCK_FILE.test(`/${name}`)
       ? volatile
       : { ...onOneSide(was, 'missing', policy), wasWritten };
-  if (differs(then) || (wasWritten && differs(is))) return volatile;
+  if (differs(then) || (wasWritten && differs(is))) return { ...volatile, restored: is, after: then };
   const seen = compareAspects(was, is, policy).map((one) =>
     one.weight && then !== was && isExcused(one.aspect, was, then, is) ? { ...one, weight: undefined } : one,
   );

@@ -54,6 +54,7 @@ export async function judgeRewrites(versions: Versions, rewriting: Rewriting, ta
       if (isGone && isData(item)) fate = isDeclared(item) ? 'rewritten' : decide(judged, turn, findSuccessor);
       // Permissions and definitions were right in the restore, and a starting application may set its own.
       else if (failing.length > 0 && turn === 'after-start') fate = 'rewritten';
+      else if (isEmptiedAgain(judged) && !isDeclared(item)) fate = 'unclear';
       if (fate === 'unclear' || fate === 'lost') rewrites[fate].add(judged, path);
       if (fate === 'lost' && isEmptyFile(restored)) rewrites.hasEmptied = true;
       take(fate === undefined || fate === 'lost' ? judged : { ...judged, outcome: 'rewritten', seen: [] });
@@ -61,6 +62,10 @@ export async function judgeRewrites(versions: Versions, rewriting: Rewriting, ta
   };
   return rewrites;
 }
+
+/** A job that restarts the application lets it empty a fixture before the failure, too. That is no sign of a log. */
+const isEmptiedAgain = ({ item, after, restored, unseeded }: Judged): boolean =>
+  after !== undefined && !unseeded && isEmptyFile(restored) && isEmptyFile(item) !== isEmptyFile(after);
 
 /** A fixture is what `seed` has created. Everything else the application has created by itself, on empty volumes. */
 function decide(judged: Judged, turn: Turn | undefined, findSuccessor: FindSuccessor): Fate {
