@@ -22,7 +22,10 @@ export default drill('two stacks', {
   topology: blog.topology,
   images: blog.images,
   objectives: {},
-  seed: ({ swarm }) => blog.restoreInto(swarm, stored('blog', 'blog')),
+  async seed({ swarm }) {
+    await shop.restoreInto(swarm, stored('shop', 'shop'));
+    return blog.restoreInto(swarm, stored('blog', 'blog'));
+  },
   baseline: ({ seeded }) => seeded.contents(),
   backup: async () => ({}),
   drift: ({ write }) => write(1),
