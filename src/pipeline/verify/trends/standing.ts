@@ -14,7 +14,8 @@ export function findStanding(
     const matches = (one: string): boolean => matchesPattern(recurring, one);
     if (ofProduction || takenAt > now.takenAt || !matches(name)) return false;
     // A purged table may not vanish. An empty folder is not listed, so it looks as if it had.
-    if (leftThen !== null) return left !== null || kind !== 'tables';
+    if (leftThen !== null || (kind === 'folders' && recurring === name))
+      return left !== null || kind !== 'tables';
     if (left !== null || kind === 'flaws' || kind === 'definitions') return left === null;
     // That old partitions are dropped does not cover the loss of all of them.
     return gone.filter(matches).length === 1 || Object.keys(now.amounts[kind] ?? {}).some(matches);

@@ -130,6 +130,13 @@ test('a recurring acceptance covers partitions that are dropped later, and nothi
   expect(after({ orders: 900 })).toBe('red');
 });
 
+test('a recurring acceptance of an emptied folder covers any later fall of it', () => {
+  const emptied = accept({ kind: 'folders', name: 'cache', before: 900, now: null }, 2);
+  const nights = [{ cache: 900 }, {}, { cache: 80 }, { cache: 10 }].map((one, day) => folders(day + 1, one));
+  expect(verdictOf(nights, [{ ...emptied, recurring: 'cache' }])).toBe('green');
+  expect(verdictOf(nights, [{ ...emptied, once: true }])).toBe('inconclusive');
+});
+
 test('a loss is found again each night, until it comes back', () => {
   const lost = [11, 12, 13].map((night) => tables(night, { orders: night }));
   expect(lossesOf([...growing, ...lost])).toEqual(['orders']);

@@ -8,8 +8,8 @@ const FIRST_SEED = 20_000;
 test.for([
   { shop: 'friendly', basis: 'earlier backups', years: 3, falseAlarms: 12, noticed: 90 },
   { shop: 'rough', basis: 'earlier backups', years: 3, falseAlarms: 28, noticed: 90 },
-  { shop: 'rough', basis: 'counts', years: 3, falseAlarms: 22, noticed: 95 },
-  // Three years have only 300 losses, too few to tell 99 % from the benchmark's 99.2 %.
+  { shop: 'rough', basis: 'counts', years: 3, falseAlarms: 12, noticed: 95 },
+  // Three years have only 300 losses, too few to tell 99 % from the benchmark's 99.5 %.
   { shop: 'rough', basis: 'manifest', years: 30, falseAlarms: 0.5, noticed: 99 },
 ] as const)(
   'losses are noticed in the $shop shop with few false alarms: $basis',
