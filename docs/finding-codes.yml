@@ -2080,11 +2080,14 @@ replaced-manager-in-quorum:
 replica-volumes-not-restored:
   - subject: worker
     params:
+      volume: data
       tasks: 3
-    text: worker has a separate volume for each of its 3 tasks, but the drill restored only one of them
+    text: worker has a separate volume data for each of its 3 tasks, but the drill restored only one of them
     advice: Record a manifest on each node with `swarm-drill manifest`, so that the drill can compare every volume with the restored one. If one volume is enough to restore the service, run the suggested `accept` command
   - subject: agent
-    text: agent has a separate volume for each node, but the drill restored only one of them
+    params:
+      volume: data
+    text: agent has a separate volume data for each node, but the drill restored only one of them
     advice: Record a manifest on each node with `swarm-drill manifest`, so that the drill can compare every volume with the restored one. If one volume is enough to restore the service, run the suggested `accept` command
 restore-target-missing:
   - subject: uploads

@@ -24,7 +24,7 @@ export const replicasHaveData = (restored: RestoredStacks, context: CheckContext
       if (hasAllNodes(restored) && (await isAsInProduction(restored, source)))
         return past.conclude({ findings: [], usual: {}, compared: 1, detail: ALL_COPIES_MATCH });
       const tasks = service.mode === 'global' ? undefined : service.replicas;
-      const doubt = found('replica-volumes-not-restored', { subject: service.name, tasks });
+      const doubt = found('replica-volumes-not-restored', { subject: service.name, volume: subject, tasks });
       const finding = past.settle({ ...doubt, thing: `${subject}@replicas`, is: 'doubt', number: 1 });
       return past.conclude({
         findings: [finding],

@@ -2,15 +2,21 @@
 import { defineFindings } from '../../../../model/finding.ts';
 import { count } from '../../../../support/count.ts';
 
+interface Replicas {
+  readonly subject: string;
+  readonly volume: string;
+  /** A global service has no number of tasks. */
+  readonly tasks?: number | undefined;
+}
+
 export const found = defineFindings({
   'symlink-data-not-restored': ({ subject, symlinks }: { subject: string; symlinks: number }) => ({
     text: `${subject} has ${count(symlinks, 'symlink')} to data outside the restored directory, and that data was not restored`,
     advice:
       'To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data',
   }),
-  // A global service has no number of tasks.
-  'replica-volumes-not-restored': ({ subject, tasks }: { subject: string; tasks?: number | undefined }) => ({
-    text: `${subject} has a separate volume for ${tasks === undefined ? 'each node' : `each of its ${tasks} tasks`}, but the drill restored only one of them`,
+  'replica-volumes-not-restored': ({ subject, volume, tasks }: Replicas) => ({
+    text: `${subject} has a separate volume ${volume} for ${tasks === undefined ? 'each node' : `each of its ${tasks} tasks`}, but the drill restored only one of them`,
     advice:
       'Record a manifest on each node with `swarm-drill manifest`, so that the drill can compare every volume with the restored one. If one volume is enough to restore the service, run the suggested `accept` command',
   }),

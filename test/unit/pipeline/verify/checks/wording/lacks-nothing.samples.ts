@@ -3,5 +3,8 @@ import type { Samples } from '../../../../../support/findings.ts';
 
 export const samples: Samples<typeof found> = {
   'symlink-data-not-restored': [{ subject: 'uploads', symlinks: 2 }],
-  'replica-volumes-not-restored': [{ subject: 'worker', tasks: 3 }, { subject: 'agent' }],
+  'replica-volumes-not-restored': [
+    { subject: 'worker', volume: 'data', tasks: 3 },
+    { subject: 'agent', volume: 'data' },
+  ],
 };
