@@ -1,6 +1,6 @@
 // Proposes the entries of `leave-out` for backup sidecars and schedulers. A drill tests neither such a service nor its volumes.
 import type { StackFacts } from '../../project/compose/facts.ts';
-import { isGuessedSidecar } from '../../project/compose/roles.ts';
+import { isKnownSidecar } from '../../project/compose/roles.ts';
 import type { Choices } from './choices.ts';
 import type { Entry } from './drill-text.ts';
 
@@ -11,7 +11,7 @@ export const proposeLeftOut = ({ services }: StackFacts, choices: Choices): Entr
     const { name, backsUp, schedules } = service;
     if (backsUp === undefined)
       return schedules === undefined ? [] : [{ name, value: `starts other services, ${schedules}` }];
-    if (!isGuessedSidecar(service)) return [{ name, value: `makes backups, ${backsUp}` }];
+    if (isKnownSidecar(service)) return [{ name, value: `makes backups, ${backsUp}` }];
     const { value, todo } = choices.choose(
       {
         about: `leave-out.${name}`,

@@ -7,7 +7,7 @@ import type { Topology } from '../../lab/swarm/name-nodes.ts';
 import type { Node } from '../../lab/swarm/node/node.ts';
 import { type Swarm, TASK_ANSWER_LIMIT } from '../../lab/swarm/swarm.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
-import { withoutSidecarsByVariable } from '../../project/compose/roles.ts';
+import { withoutGuessedSidecars } from '../../project/compose/roles.ts';
 import { readStack } from '../../project/compose/read-stack.ts';
 import { type BackupDrillInput, namesStacks, type Source } from '../../project/drill-file/definition.ts';
 import type { AddedVolumes } from '../../project/drill-file/targets.ts';
@@ -135,7 +135,9 @@ export async function readStacks(
     ),
   ]);
   requireNotWithheld(withheld, read);
-  const stacks = fields.backup ? read.map(withoutSidecarsByVariable) : read;
+  const stacks = fields.backup
+    ? read.map((stack) => withoutGuessedSidecars(stack, jobServicesOf(fields.backup)))
+    : read;
   const notRun = Object.keys(fields['leave-out'] ?? {});
   // Without a stack, nobody knows the names before a runbook has started the services.
   const fullNameOf = (name: string): string =>

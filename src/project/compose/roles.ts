@@ -34,20 +34,24 @@ export const backupVariablesOf = ({ environment }: Pick<ServiceFacts, 'environme
 export const isSidecarByVariable = (service: ServiceFacts): boolean =>
   service.backsUp !== undefined && !backupReason(service.name, { ...service, environment: {} });
 
-/** Whether neither its image nor its command shows that the service makes backups, but only its name or a variable. */
-export const isGuessedSidecar = (service: ServiceFacts): boolean =>
-  service.backsUp !== undefined && !backupReason('', { ...service, environment: {} });
+/** Whether its image or its command shows that the service makes backups. Its name or a variable is only a guess. */
+export const isKnownSidecar = (service: ServiceFacts | undefined): boolean =>
+  service?.backsUp !== undefined && backupReason('', { ...service, environment: {} }) !== undefined;
 
 /**
- * A shared env file gives RESTIC_REPOSITORY to every service. A drill of the backup job does not compare the volumes of a sidecar, so there a
- * variable alone must not make one.
+ * A drill of the backup job does not compare the volumes of a sidecar, so there a guess must not make one. A name counts if the job runs in
+ * that service. A variable never does: a shared env file gives RESTIC_REPOSITORY to every service.
+ * @param ofJob the services that the job runs in, as the drill file names them
  */
-export function withoutSidecarsByVariable(stack: StackFacts): StackFacts {
+export function withoutGuessedSidecars(stack: StackFacts, ofJob: readonly string[]): StackFacts {
   const kinds = stack.services.flatMap(({ image }) => kindOfImage(image) ?? []);
+  const isConfirmed = (service: ServiceFacts): boolean =>
+    isKnownSidecar(service) ||
+    (!isSidecarByVariable(service) && (ofJob.includes(service.name) || ofJob.includes(service.fullName)));
   const services = stack.services.map((service) =>
-    isSidecarByVariable(service)
-      ? { ...service, backsUp: undefined, database: kindOfService(service, kinds) }
-      : service,
+    service.backsUp === undefined || isConfirmed(service)
+      ? service
+      : { ...service, backsUp: undefined, database: kindOfService(service, kinds) },
   );
   return { ...stack, services };
 }

@@ -1,4 +1,5 @@
 // A service may have a volume for each node or task, while the drill restores one. The others may have other data.
+import { isKnownSidecar } from '../../../project/compose/roles.ts';
 import { parseNodeConstraint } from '../../../lab/swarm/service/service-spec.ts';
 import type { Check } from '../../../model/check.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
@@ -49,7 +50,7 @@ const findReplicated = ({ session, targets }: RestoredStacks) =>
       const service = stack.services.find(
         (one) =>
           !session.leftOut.has(one.fullName) &&
-          one.backsUp === undefined &&
+          !isKnownSidecar(one) &&
           one.mounts.some(({ source, readOnly }) => source === volume.name && !readOnly) &&
           ((one.replicas > 1 && isPerTask(String(volume.fields['name']))) ||
             (!stack.project && isSpread(one))),

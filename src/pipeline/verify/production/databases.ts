@@ -1,4 +1,5 @@
 // Pairs production's database servers and SQLite files with what the drill has restored.
+import { isKnownSidecar } from '../../../project/compose/roles.ts';
 import { DUMPS } from '../../../databases/all.ts';
 import { isCountable, namedDatabaseOf } from '../../../databases/recognise.ts';
 import type { Manifest, ServerRecord } from './manifest/format.ts';
@@ -42,7 +43,7 @@ async function pairService(
   const { asked, drill, targets, gaps, replaced } = restored;
   const service = oneNamed(stack.services, record.service);
   const { name, fullName } = service ?? { name: record.service, fullName: `${stack.name}_${record.service}` };
-  if (asked.leftOut.has(fullName) || service?.backsUp !== undefined) return [];
+  if (asked.leftOut.has(fullName) || isKnownSidecar(service)) return [];
   // A stopped job with a server's image, or a store that no client can count.
   if (record.databases.length === 0 && !(service && isCountable(service))) return [];
   const empty = targets.filter(({ kind }) => kind === 'empty');

@@ -1,5 +1,6 @@
 // Pairs production's volumes and bind mounts with those of the restore, by service and container path: host paths differ between machines.
 import { posix } from 'node:path';
+import { isKnownSidecar } from '../../../project/compose/roles.ts';
 import { databaseOf, isDataDirectory } from '../../../databases/recognise.ts';
 import type { Manifest, Mount } from './manifest/format.ts';
 import { oneNamed } from '../../../project/compose/by-name.ts';
@@ -72,7 +73,7 @@ export function matchMounts(manifests: readonly Manifest[], restore: Restore): M
       // Each of these has its own result. A mount of another project hides nothing.
       const nested = own
         .filter((other) => other !== mount && isWithin(other.source, mount.source))
-        .filter((other) => usesOf(other).some(({ service }) => service?.backsUp === undefined))
+        .filter((other) => usesOf(other).some(({ service }) => !isKnownSidecar(service)))
         .map((other) => posix.relative(mount.source, other.source));
       return matched ? { ...matched, except: [...matched.except, ...nested] } : [];
     });
@@ -143,7 +144,7 @@ function isFilledOtherwise(
   uses: readonly Use[],
   targets: readonly Target[],
 ): boolean {
-  if (uses.every(({ service }) => service?.backsUp !== undefined)) return true;
+  if (uses.every(({ service }) => isKnownSidecar(service))) return true;
   if (
     uses.some(
       ({ service, path }) =>

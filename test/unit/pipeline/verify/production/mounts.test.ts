@@ -33,3 +33,28 @@ test('`restore --only` is not compared with the mounts that it left alone', asyn
   expect(comparedIf(true)).toEqual(['uploads']);
   expect(comparedIf(false)).toEqual(['uploads', 'themes']);
 });
+
+test('a name or a variable makes no sidecar, whose mounts would not be compared', async () => {
+  const stack = await readFiles({
+    'shop.yml': `
+services:
+  web: { image: web, environment: { RESTIC_REPOSITORY: /nas }, volumes: ["web:/data"] }
+  backup-portal: { image: portal, volumes: ["backup-portal:/data"] }
+  nightly: { image: restic/restic, volumes: ["nightly:/data"] }
+volumes: { web: {}, backup-portal: {}, nightly: {} }
+`,
+  });
+  const services = stack.services.map(({ name }) => ({ project: stack.name, service: name }));
+  const mounts = services.map((one) => ({
+    kind: 'volume',
+    source: `${stack.name}_${one.service}`,
+    uses: [{ ...one, path: '/data' }],
+  }));
+  const compared = matchMounts([{ services, servers: [], mounts, sqlite: [] } as unknown as Manifest], {
+    asked: { stacks: [stack], leftOut: new Set() },
+    drill: { restore: {} },
+    targets: [],
+    found: { stored: [] },
+  } as unknown as Restore);
+  expect(compared.map(({ name }) => name)).toEqual(['web', 'backup-portal']);
+});
