@@ -74,7 +74,7 @@ function selectOfData(comparing: readonly CheckResult[], isByRunbook: boolean): 
 }
 
 function basisOfCheck({ kind, result, comparison }: CheckResult): ComparedWith {
-  if (result === 'unproven') return 'nothing';
+  if (result === 'unproven' && !comparison) return 'nothing';
   if (kind === 'matches-production' || comparison?.production) return 'production';
   return (comparison?.backups ?? 0) > 0 ? 'earlier-backups' : 'nothing';
 }

@@ -43,7 +43,7 @@ const outputsOf = (report: ReturnType<typeof reportOf>): string[] => [
 test.for<[string, Part[], string, boolean]>([
   [
     'not compared with production or earlier backups',
-    [{ ...hasAll('db'), ...NOT_CHECKED }],
+    [{ kind: 'has-all', subject: 'db', ...NOT_CHECKED }],
     'nothing',
     false,
   ],
@@ -70,6 +70,11 @@ test.for<[string, Part[], string, boolean]>([
   const { reason, basis } = reportOf(checks);
   expect(reason.split('checks passed; ')[1]).toBe(sentence);
   expect(basis).toMatchObject({ comparedWith, isPartial });
+});
+
+test('a comparison that ends with a doubt was still made', () => {
+  const { basis } = reportOf([{ ...hasAll('db'), result: 'unproven', compared: 0 }]);
+  expect(basis).toMatchObject({ comparedWith: 'earlier-backups' });
 });
 
 test('a partial listing and a node without a manifest make the basis partial', () => {
