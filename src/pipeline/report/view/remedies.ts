@@ -179,6 +179,10 @@ const OF_ACCESS =
 const OF_PASSWORD =
   'Give the service the password that its database account has in the backup, and run the drill again.';
 
+const OF_LOSS = `Find out whether this data was deleted on purpose. If it was, run the suggested \`accept\` command. If not, keep the older backups. ${FIND_LAST_GOOD}`;
+const OF_MANIFEST =
+  'The drill cannot tell whether the backup has all that production had. Compare the two by hand. If data is missing, or the manifest has failed, fix the backup job. Otherwise run the suggested `accept` command.';
+
 export const listDoubtRemedies = (report: Report): Remedy[] =>
   [
     ...groupBy(
@@ -188,6 +192,8 @@ export const listDoubtRemedies = (report: Report): Remedy[] =>
   ].map(([advice, own]) => ({ advice, checks: own }));
 
 function adviseOnDoubt(check: CheckResult): string {
+  if (isOfKind(check, 'has-all')) return OF_LOSS;
+  if (isOfKind(check, 'matches-production')) return OF_MANIFEST;
   if (isOfKind(check, 'no-new-database')) return NEW_DATABASE;
   if (isOfKind(check, 'file-access')) return OF_ACCESS;
   if (isOfKind(check, 'database-logins')) return OF_PASSWORD;

@@ -1,7 +1,7 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
 import type { Observation } from '../../../model/check.ts';
 import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
-import { type Finding, withAdvice } from '../../../model/finding.ts';
+import type { Finding } from '../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../model/observation.ts';
 import { matchesPattern } from './accepted.ts';
 import { describeChanges, type ListedChange } from './change-facts.ts';
@@ -11,7 +11,7 @@ import type { Compared } from './compared.ts';
 import { compareWithProduction, type Production } from './production.ts';
 import { has, settleChanges } from './settle.ts';
 import { BECAUSE } from './wording/because.ts';
-import { ADVICE_ON_DOUBT, describeNoLoss, found } from './wording/comparison.ts';
+import { describeNoLoss, found } from './wording/comparison.ts';
 
 /** @param accept returns the command that accepts a loss of this name @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
 export function observeChanges(
@@ -32,9 +32,7 @@ export function observeChanges(
   ];
   const differences = listed.flatMap(({ finding, isLoss }) => (isLoss ? finding : []));
   const doubts = listed.flatMap(({ finding, isLoss, accept: command }) =>
-    isLoss || command === undefined
-      ? []
-      : { ...withAdvice(finding, ADVICE_ON_DOUBT), is: 'doubt' as const, accept: command },
+    isLoss || command === undefined ? [] : { ...finding, is: 'doubt' as const, accept: command },
   );
   const remarks = listed.flatMap(({ finding, accept: command }) => (command === undefined ? finding : []));
   const comparison = {

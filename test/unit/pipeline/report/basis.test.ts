@@ -72,9 +72,11 @@ test.for<[string, Part[], string, boolean]>([
   expect(basis).toMatchObject({ comparedWith, isPartial });
 });
 
-test('a comparison that ends with a doubt was still made', () => {
-  const { basis } = reportOf([{ ...hasAll('db'), result: 'unproven', compared: 0 }]);
-  expect(basis).toMatchObject({ comparedWith: 'earlier-backups' });
+test('a comparison that ends with a doubt was still made, and its advice is about the data', () => {
+  const findings = [{ is: 'doubt', text: 'table orders is gone', accept: 'accept shop db/orders' }] as const;
+  const report = reportOf([{ ...hasAll('db'), result: 'unproven', compared: 0, findings }]);
+  expect(report.basis).toMatchObject({ comparedWith: 'earlier-backups' });
+  for (const output of outputsOf(report)) expect(output).toContain('--last-good');
 });
 
 test('a partial listing and a node without a manifest make the basis partial', () => {

@@ -25,9 +25,6 @@ export const describeWithoutTables = (path: string): string =>
 export const nameOfCheck = (subject: string): string =>
   `${subject}: nothing is missing compared with earlier backups`;
 
-export const ADVICE_ON_DOUBT =
-  'Find out whether this was deleted on purpose. If it was, run the suggested `accept` command. If not, keep the older backups, and find the newest complete one with `--last-good`.';
-
 export const DOES_NOT_PROVE =
   'that each row and file has the contents that it had: only their number is compared';
 
