@@ -1,10 +1,11 @@
 // A TypeScript drill that restores the stacks of two `stack()` calls: the built-in checks cover both.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { stringify } from 'yaml';
 import { needs } from '../../support/needs.ts';
 import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
-import { Shop } from '../support/shop.ts';
+import { COMPOSE, Shop } from '../support/shop.ts';
 
 /** Both stacks have a `db` and `uploads`. The shop is restored first. */
 const drillOf = (uploads: string): string => `
@@ -40,6 +41,12 @@ export default drill('two stacks', {
 
 test('finds a damaged file in the stack that was restored first', needs('restic'), async () => {
   await using shop = await Shop.open();
+  // The files of a database server are not checked for their format.
+  const services = {
+    db: { ...COMPOSE.services.db, volumes: ['db:/var/lib/postgresql/data'] },
+    web: { image: 'python:3.13-slim', command: 'sleep infinity', init: true, volumes: ['uploads:/uploads'] },
+  };
+  await shop.write('deploy/shop.yml', stringify({ ...COMPOSE, services }));
   for (const name of ['shop', 'blog']) await shop.write(`srv/${name}/dumps/shop-1.sql`, dumpOfShop());
   for (const name of ['shop', 'blog']) await shop.write(`srv/${name}/uploads/notes.txt`, 'a note');
   for (const number of [1, 2, 3]) await shop.write(`srv/zeroed/uploads/${number}.pdf`, '\0'.repeat(8192));
