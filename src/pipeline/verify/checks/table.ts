@@ -249,7 +249,7 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'replicas-have-data',
     stage: 'data',
     make: lacksNothing,
-    rule: ['pipeline/verify/checks/lacks-nothing.ts'],
+    rule: ['pipeline/verify/checks/lacks-nothing.ts', 'pipeline/verify/checks/replicas.ts'],
     except: { job: HAS_BASELINE },
   },
   {
