@@ -93,6 +93,27 @@ async function incompleteJob(): Promise<string> {
   });
 }
 
+/** The page works until the service starts again, on its restored data. */
+function relapsing(): Promise<string> {
+  const start = 'test -e /uploads/a.txt && touch /broken; exec python3 -c "$0"';
+  const web = {
+    ...idle,
+    command: ['sh', '-c', start, WEB.replace('/uploads/license', '/broken')],
+    volumes: ['uploads:/uploads', 'cache:/backups'],
+  };
+  return drillOf(
+    'relapsing',
+    { web },
+    {
+      seed: [{ in: 'web', command: 'echo a >/uploads/a.txt' }],
+      backup: { in: 'web', command: 'cp -a /uploads /backups/' },
+      from: { directory: 'cache' },
+      restore: { uploads: { files: '/uploads' } },
+      expect: [],
+    },
+  );
+}
+
 /** Has next to nothing, and that is old. */
 async function hollow(): Promise<string> {
   const sql = dumpOfShop().replace(/^COPY [^]*?^\\\.$/m, 'SET of_a_later_version = 0;');
@@ -305,6 +326,13 @@ const CONTROLS: readonly Control[] = [
     'the backup job excludes the rows of a table',
     'fail',
     { code: 'rows-lost', params: { table: 'orders' } },
+  ],
+  [
+    'works-as-before',
+    'relapsing',
+    'the front page fails after the recovery',
+    'fail',
+    { code: 'page-not-back', params: { status: 500 } },
   ],
   [
     'baseline-files',
@@ -614,6 +642,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
       growing: await growing(),
       pruned: await pruned(),
       job: await incompleteJob(),
+      relapsing: await relapsing(),
     };
     const job = setInterval(grow, 1000);
     reports = await runDrills(drills).finally(() => clearInterval(job));
