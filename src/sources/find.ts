@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { noteNames } from '../support/redaction/file-name.ts';
 import { shownPath } from '../support/redaction/path.ts';
+import { escapeRegExp } from '../support/escape-reg-exp.ts';
 import { nearestName } from '../support/nearest-name.ts';
 import { iterate } from '../support/backports/backports.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
@@ -52,14 +53,17 @@ export const partsOf = (path: string): string[] =>
   path.split('/').filter((part) => part !== '' && part !== '.');
 export const pathOf = (parts: readonly string[]): string => `/${parts.join('/')}`;
 
+const WILDCARDS: Readonly<Record<string, string>> = { '*': '.*', '?': '.' };
+
+/** Returns the pattern that matches only this path. */
+export const asPattern = (path: string): string => path.replaceAll(/[*?]/g, '\\$&');
+
 /** As in a shell, a name with a leading dot (unfinished copies have one) only matches a pattern with one. */
 export function matches(pattern: string, name: string): boolean {
   if (name.startsWith('.') && !pattern.startsWith('.')) return false;
   const source = pattern
     .normalize('NFC')
-    .replaceAll(/[\\^$.+()[\]{}|]/g, '\\$&')
-    .replaceAll('*', '.*')
-    .replaceAll('?', '.');
+    .replaceAll(/\\[*?]|[^]/g, (one) => WILDCARDS[one] ?? escapeRegExp(one.slice(-1)));
   return new RegExp(`^${source}$`, 'su').test(name.normalize('NFC'));
 }
 

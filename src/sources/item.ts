@@ -8,7 +8,7 @@ import { NEWEST_FILE } from './wording.ts';
 import { decrypt } from './archives/decrypt.ts';
 import { splitAtTar } from './archives/inside.ts';
 import { entriesOf, pathIn } from './entries.ts';
-import { findIn, openPart } from './find.ts';
+import { asPattern, findIn, openPart } from './find.ts';
 import { lookNear } from './look-near.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import { partOf, select } from './part.ts';
@@ -98,14 +98,11 @@ export async function itemOf(
     async beside(ending) {
       // What is known of a folder in a tar is beside the tar.
       const named = isDirectory && tar ? tar : match;
-      const [other] = await findIn(named.point, named.file.path.replaceAll(/[*?]/g, '?') + ending);
+      const [other] = await findIn(named.point, asPattern(named.file.path) + ending);
       return other && named.point.open(other);
     },
     async near(pattern) {
-      const found = await findIn(
-        point,
-        posix.join(posix.dirname(file.path).replaceAll(/[*?]/g, '?'), pattern),
-      );
+      const found = await findIn(point, posix.join(asPattern(posix.dirname(file.path)), pattern));
       return found.map((one) => ({ ...one, path: pathOf({ ...match, file: one }) }));
     },
     lookNear: (paths) => lookNear(point, posix.dirname(file.path), paths),

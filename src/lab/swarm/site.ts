@@ -17,6 +17,7 @@ import {
   RUN_LABEL,
 } from '../labels.ts';
 import type { LabFacts, EngineVersion } from '../lab.ts';
+import { sha256 } from '../../support/sha256.ts';
 import { NODE_START } from '../prepare.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { DrillError, labFailure, reasonOf } from '../../support/errors.ts';
@@ -74,7 +75,7 @@ export class Site {
   static async open(options: SiteOptions): Promise<Site> {
     const { lab, scope } = options;
     const engine = connect(lab.host);
-    const network = `swarm-drill-${options.run}-${options.drill}`;
+    const network = `swarm-drill-${options.run}-${inDockerName(options.drill)}`;
     scope.defer('remove the network', () => ignoreNotFound(engine.networks.remove(network)));
     const addresses = await createSiteNetwork(engine, network, siteLabels(options));
     const disks = await openDisks({
@@ -268,6 +269,10 @@ async function blameLab<T>({ name }: NodeIdentity, work: () => Promise<T>): Prom
     });
   }
 }
+
+/** Docker takes only some characters. The digest tells `büro` from `bäro`. */
+const inDockerName = (drill: string): string =>
+  /^[\w.-]+$/.test(drill) ? drill : `${drill.replaceAll(/[^\w.-]/g, '-')}-${sha256(drill).slice(0, 6)}`;
 
 const siteLabels = ({ run, drill, keep }: SiteOptions): Labels => ({
   [RUN_LABEL]: run,
