@@ -472,6 +472,9 @@ dump-full-text-index-stale:
   - text: "a full-text index differs from its table: rebuild the index if searches miss rows"
 dump-has-log-messages:
   - text: "the dump contains log messages, as happens with `docker exec -t`: remove -t, or messages may end up between rows"
+dump-has-no-end:
+  - subject: db
+    text: "db: the format of the dump marks no end, so a cut between statements cannot be seen"
 dump-has-no-rows:
   - subject: db
     params:
@@ -481,6 +484,16 @@ dump-load-warning:
   - params:
       warning: 'ERROR: unrecognized configuration parameter "transaction_timeout"'
     text: 'ERROR: unrecognized configuration parameter "transaction_timeout"'
+dump-loaded-into-other-version:
+  - params:
+      image: postgres:17
+    text: the dump states no version, so the drill used postgres:17
+    advice: To test production's version, pass its image with --image, or set `image` in the restore target
+  - params:
+      image: mysql:5.5
+      stated: mysql:5.1
+    text: the image mysql:5.1 was never published, so the drill used mysql:5.5
+    advice: To test production's version, pass its image with --image, or set `image` in the restore target
 dump-loaded-into-substitute:
   - params:
       image: postgres:15-alpine

@@ -7,17 +7,21 @@ export interface DumpStart {
   readonly kind: DumpKind | undefined;
   /** One character for each byte. */
   readonly text: string;
-  /** Whether the dump ends there. */
-  readonly isWhole: boolean;
 }
 
 export interface Alone {
-  /** Whether the dump says that this database wrote it. */
+  /** Whether the dump may be from this database. For SQL, `sqlSigns` decides. */
   wrote(start: DumpStart): boolean;
+  /** The headers of its dump tools, and SQL that only this database understands. */
+  readonly sqlSigns?: readonly RegExp[];
   /** Returns the image with the version that the dump states; undefined if it states none. */
   imageFor(start: DumpStart): string | undefined;
-  /** For examples, and for a dump that is truncated before it states its version. */
+  /** For a dump that states no version. */
   readonly usualImage: string;
+  /** The same, if it depends on the dump. */
+  usualImageFor?(start: DumpStart): string;
+  /** Versions that have no image, each with the nearest release that has one. */
+  readonly unpublished?: readonly (readonly [image: RegExp, nearest: string])[];
   /** Returns the fields of the service in a compose file, without `image`. It publishes no port, and so needs no password. */
   service?(start: DumpStart): Readonly<Record<string, unknown>>;
   /** Returns the restore target for a dump at this path. */
@@ -33,5 +37,18 @@ export interface Lacking {
   readonly advice: string;
 }
 
-/** The tools of SQL servers state the version in their first lines. */
-export const isCutInHeader = ({ text, isWhole }: DumpStart): boolean => isWhole && text.length < 512;
+/** Label of a server that the drill has chosen although it may differ from production's: the image that the dump needs, or `unknown`. */
+export const IN_PLACE_OF = 'swarm-drill.in-place-of';
+
+interface ChosenImage {
+  readonly image: string;
+  readonly deploy?: { readonly labels: Readonly<Record<string, string>> };
+}
+
+/** Returns the fields of a service with the nearest image that exists. */
+export function chooseImage(alone: Alone, start: DumpStart): ChosenImage {
+  const stated = alone.imageFor(start);
+  const [, image = stated ?? alone.usualImageFor?.(start) ?? alone.usualImage] =
+    alone.unpublished?.find(([pattern]) => pattern.test(stated ?? '')) ?? [];
+  return { image, ...(image !== stated && { deploy: { labels: { [IN_PLACE_OF]: stated ?? 'unknown' } } }) };
+}

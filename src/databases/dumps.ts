@@ -4,7 +4,6 @@ import { z } from 'zod';
 import type { ServiceVolume } from '../lab/containers/volume.ts';
 import type { Counted } from '../model/contents.ts';
 import type { Finding } from '../model/finding.ts';
-import type { Dump } from './common/dump-format.ts';
 import type { FindBackups } from './find-backups.ts';
 import type { DrillError } from '../support/errors.ts';
 import { describeUnasked } from '../support/own-question.ts';
@@ -14,10 +13,8 @@ export interface Dumps {
   readonly fields: z.ZodRawShape;
   /** Databases of one family load each other's dumps. */
   readonly family: string;
-  /** Whether this database wrote it. Default: a drill does not look into its dumps for tables. */
-  isOwn?(dump: Pick<Dump, 'kind' | 'head'>): boolean;
   /** Returns the version of the server that wrote it, from its first bytes. */
-  versionIn?(head: Buffer): string | undefined;
+  readonly versionIn?: (head: Buffer) => string | undefined;
   /** How many numbers of a version decide whether a server reads a dump. Default 2. */
   readonly versionNumbers?: number;
   /** Whether its roles are in a file of their own. */
@@ -72,6 +69,8 @@ export interface Loaded {
   readonly unproven?: Finding | undefined;
   /** Why the drill could not count what it brought: its numbers are 0 then. */
   readonly uncounted?: string;
+  /** False if its format has no end, so that a cut between two statements does not show. Default true. */
+  readonly isKnownComplete?: boolean;
   /** Those that `createsRoles` has added. */
   readonly createdRoles?: readonly string[];
   /** Whether it has roles, and none with a password. */
@@ -88,6 +87,12 @@ export function warnOf(all: readonly (Finding | string)[]): Warned {
     ...(codedWarnings.length > 0 && { codedWarnings }),
   };
 }
+
+export const withWarning = (loaded: Loaded, warning: Finding): Loaded => ({
+  ...loaded,
+  warnings: [...loaded.warnings, warning.text],
+  codedWarnings: [...(loaded.codedWarnings ?? []), warning],
+});
 
 /** For a dump that loaded without an error. @param error why the drill could not count */
 export const notCounted = (error: DrillError) =>

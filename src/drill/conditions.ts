@@ -72,7 +72,7 @@ export interface Conditions {
   readonly alias?: string;
   /** Its name in earlier runs: their history and findings are its own. */
   readonly formerly?: string;
-  /** How often it is meant to run: one or several of `smoke`, `nightly` and `weekly`. Default `['nightly']`. */
+  /** How often it is meant to run: any of `smoke`, `nightly` and `weekly`. Default `['nightly']`. */
   readonly tags?: readonly Tag[];
   /** Why no other drill may run on its machine at the same time, e.g. `it moves the clock of the machine`. Default: others may. */
   readonly runsAlone?: string;

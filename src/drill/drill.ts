@@ -99,8 +99,8 @@ function validate(name: string, plan: AnyPlan): void {
   for (const version of engineVersionsOf(plan))
     if (!isEngineVersion(version))
       throw usage(`expected ${EXPECTED_VERSION} as a string, got ${JSON.stringify(version)}`, hint);
-  if (tags && (tags.length === 0 || tags.some((tag) => !TAGS.includes(tag))))
-    throw usage(`expected tags (one or several of ${TAGS.join(', ')}), got [${tags.join(', ')}]`, hint);
+  if (tags?.some((tag) => !TAGS.includes(tag)))
+    throw usage(`expected tags (any of ${TAGS.join(', ')}), got [${tags.join(', ')}]`, hint);
   if (runsAlone !== undefined && (typeof runsAlone !== 'string' || runsAlone.trim() === ''))
     throw usage(
       `\`runsAlone\` must be a text that explains why no other drill may run at the same time, got "${runsAlone}"`,

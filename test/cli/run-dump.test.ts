@@ -35,7 +35,7 @@ await execa('tar', ['-czf', 'both.tar.gz', 'in/shop.sql', 'in/blog.sql'], { cwd 
 test.concurrent.for([
   ['in/photo.jpg', / in\/photo.jpg: is not in any dump format/],
   ['in/notes.txt', / in\/notes.txt is a short text, not a dump/],
-  ['in/bare.sql', /names no database server and no version.*--image/s],
+  ['in/bare.sql', /does not show which database it is for(?!.*postgres).*--image/s],
   ['in', / in is not a single dump.*init --from/s],
   ['both.tar.gz', /several files/],
   ['in/shop.sql.age', /encrypted.*--key.*--passphrase-file/s],

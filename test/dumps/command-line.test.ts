@@ -80,19 +80,14 @@ test('extensions that a plain server lacks are named, with the image that has th
   expect(failure?.hint).toContain('supabase/postgres');
 });
 
-test('a dump without comments needs an image, and gets no substitute for that of --image', async () => {
-  expect(await project.swarmDrill('run', 'supabase-cli.sql')).toEqual({
-    exitCode: 64,
-    output: expect.stringContaining('--image'),
-  });
+test('a dump without comments gets the usual image, and no substitute for that of --image', async () => {
+  const { exitCode, output: said } = await project.swarmDrill('run', 'supabase-cli.sql');
+  expect(exitCode, said).toBe(0);
+  expect(said).toMatch(/^recovered: .*a cut between statements cannot be seen/m);
+  expect(said).toContain('the dump states no version, so the drill used postgres:17');
+  expect(said).toContain('anon, authenticated, service_role');
   expect(await project.swarmDrill('run', 'supabase-cli.sql', '--image', 'postgres:17', '--offline')).toEqual({
     exitCode: 2,
     output: expect.stringContaining('never substituted'),
   });
-  await project.write(
-    'drills/cli.drill.yml',
-    `from: { directory: .. }\nrestore: { db: { postgres: /supabase-cli.sql, image: 'postgres:17' } }\nunused: { '/*': other tests }\n`,
-  );
-  const run = await project.swarmDrill('run', 'cli');
-  expect(run).toEqual({ exitCode: 0, output: expect.stringContaining('anon, authenticated, service_role') });
 });

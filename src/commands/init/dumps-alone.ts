@@ -44,7 +44,7 @@ export async function initDumps(
     // A damaged dump gets a drill, too, which says what is wrong with it.
     const database = dump?.database ?? OF_DAMAGED_DUMP;
     const ownRoles = roles.length === 1 && database.dumps?.hasRolesApart ? roles[0]?.pattern : undefined;
-    const needsImage = dump !== undefined && (!dump.database || database.alone.imageFor(dump) === undefined);
+    const entry = dump && !dump.database ? { 'TODO-database': pattern } : database.alone.entry(pattern);
     const text = new DrillText(
       `Restores the newest ${pattern}, without an application.`,
       new Choices(undefined),
@@ -53,14 +53,11 @@ export async function initDumps(
     text.addAll('restore', [
       {
         name: 'db',
-        value: {
-          ...database.alone.entry(pattern),
-          ...(ownRoles !== undefined && { roles: ownRoles }),
-          ...(needsImage && { image: 'TODO-image' }),
-        },
-        todo: needsImage
-          ? `the dump states no version: name its server, such as ${database.alone.usualImage}`
-          : undefined,
+        value: { ...entry, ...(ownRoles !== undefined && { roles: ownRoles }) },
+        todo:
+          'TODO-database' in entry
+            ? 'the dump does not show its database: postgres, mariadb, mysql or sqlite'
+            : undefined,
       },
     ]);
     text.add({ name: 'rpo', value: '26h', comment: 'How old the newest dump may be.' });

@@ -1,32 +1,39 @@
-// The image that a dump of MariaDB or MySQL needs.
-import { type Alone, type DumpStart, isCutInHeader } from '../alone.ts';
+// The server that a dump of MariaDB or MySQL needs.
+import type { Alone } from '../alone.ts';
+import { dumpedServerOf } from './dumped-server.ts';
 
-/** databack/mysql-backup has its own program, written in Go. */
-export const START = /(?:MySQL|MariaDB) dump|mysqldump|^-- Go SQL Dump/i;
-const VERSION = /^-- Server version:?\s+(?:5\.5\.5-)?(\d+\.\d+)(\S*)/m;
+const SIGNS = [
+  /^-- (?:(?:MySQL|MariaDB|phpMyAdmin SQL|Go SQL) dump|Adminer\w* \S+ (?:MySQL|MariaDB))|^(?:mysqldump|mariadb-dump): /im,
+  /^\/\*M?!\d{5}|^(?:SET +(?:FOREIGN_KEY_CHECKS|SQL_MODE)|LOCK TABLES)\b/im,
+  /^(?:(?:CREATE|DROP) (?:TABLE|DATABASE)(?: IF(?: NOT)? EXISTS)?|INSERT INTO|USE) +`/im,
+  /^(?!--)[^'\n]{0,200}(?:\bAUTO_INCREMENT\b|\) *ENGINE *=)/im,
+];
 
-const headerOf = ({ kind, text }: DumpStart): string => (kind === 'sql' ? text.slice(0, 4096) : '');
-
-/** The server counts, not the client: each one's client dumps the other's server, too. */
-function isOfMariadb(start: DumpStart): boolean {
-  const header = headerOf(start);
-  return /MariaDB/i.test(VERSION.exec(header)?.[2] ?? header);
-}
+/** The server accepts whatever a production server could have written. Not every version knows the `loose` options. */
+const OPTIONS = [
+  '--max-allowed-packet=1G',
+  '--log-bin-trust-function-creators=1',
+  '--sql-mode=NO_AUTO_VALUE_ON_ZERO',
+  '--loose-innodb-strict-mode=0',
+  '--loose-restrict-fk-on-non-standard-key=0',
+];
 
 function aloneOf(kind: 'mariadb' | 'mysql', usualImage: string): Alone {
   return {
-    wrote: (start) => START.test(headerOf(start)) && isOfMariadb(start) === (kind === 'mariadb'),
-    imageFor(start) {
-      const [, version] = VERSION.exec(headerOf(start)) ?? [];
-      if (version !== undefined) return `${kind}:${version}`;
-      return isCutInHeader(start) ? usualImage : undefined;
+    wrote: (start) => start.kind === 'sql' && dumpedServerOf(start.text).kind === kind,
+    sqlSigns: SIGNS,
+    imageFor({ text }) {
+      const [version] = /^\d+\.\d+/.exec(dumpedServerOf(text).version ?? '') ?? [];
+      return version && `${kind}:${version}`;
     },
     usualImage,
+    unpublished: [[new RegExp(String.raw`^${kind}:(?:[34]\.\d+|5\.[0-4])$`), `${kind}:5.5`]],
     // Triggers and routines may name their database. MariaDB's image reads these variables, too.
-    service: (start) => ({
+    service: ({ text }) => ({
+      command: OPTIONS,
       environment: {
         MYSQL_ALLOW_EMPTY_PASSWORD: 'yes',
-        MYSQL_DATABASE: /^-- Host: .* Database: ([\w-]+)\r?$/m.exec(headerOf(start))?.[1] ?? 'restored',
+        MYSQL_DATABASE: /^-- Host: .* Database: ([\w-]+)\r?$/m.exec(text.slice(0, 4096))?.[1] ?? 'restored',
       },
     }),
     entry: (path) => ({ [kind]: path }),

@@ -1,14 +1,14 @@
 // MariaDB and MySQL: what tells their services and their dumps.
 import type { Database } from '../database.ts';
 import { databaseField, type Dumps, dumpsField } from '../dumps.ts';
-import { MARIADB_ALONE, MYSQL_ALONE, START } from './alone.ts';
+import { MARIADB_ALONE, MYSQL_ALONE } from './alone.ts';
+import { dumpedServerOf } from './dumped-server.ts';
 import { BY_MARIADB_BACKUP, BY_XTRABACKUP } from './physical/backups.ts';
 import { MARIADB_SERVER } from './sql-server.ts';
 
 const DUMPS: Omit<Dumps, 'fields'> = {
   family: 'mysql',
-  isOwn: ({ kind, head }) => kind === 'sql' && START.test(head.toString('latin1', 0, 4096)),
-  versionIn: (head) => /^-- Server version\s+([\d.]+)/m.exec(head.toString('latin1'))?.[1],
+  versionIn: (head) => dumpedServerOf(head.toString('latin1')).version,
 };
 
 const OF_BOTH = {

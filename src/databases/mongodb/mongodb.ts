@@ -148,6 +148,13 @@ export const MONGODB = {
       return version && `mongo:${version}`;
     },
     usualImage: 'mongo:8.0',
+    // Only Atlas runs these releases.
+    unpublished: [
+      [/^mongo:5\.[1-3]$/, 'mongo:5.0'],
+      [/^mongo:6\.[1-3]$/, 'mongo:6.0'],
+      [/^mongo:7\.[1-3]$/, 'mongo:7.0'],
+      [/^mongo:8\.1$/, 'mongo:8.0'],
+    ],
     service: () => ({ environment: { MONGO_INITDB_DATABASE: 'test' } }),
     entry: (path) => ({ load: path }),
     inDirectory: [/^(?:[^/]+\/)?prelude\.json(?:\.gz)?$/, /^(?:[^/]+\/)?[^/]+\.metadata\.json(?:\.gz)?$/],

@@ -1,37 +1,46 @@
 // The image that a Postgres dump needs: its major version, and its extensions.
-import { type Alone, type DumpStart, isCutInHeader, type Lacking } from '../alone.ts';
+import type { Alone, DumpStart, Lacking } from '../alone.ts';
+import { navicatVersionIn, preambleOf } from '../common/preamble.ts';
 import { versionIn } from './load/archive.ts';
 
-const USUAL = 'postgres:17';
+const USUAL = '17';
 
 export const POSTGRES_ALONE: Alone = {
-  wrote: ({ kind, text }) =>
-    kind === 'pg-custom' ||
-    kind === 'pg-tar' ||
-    (kind === 'sql' && /^-- PostgreSQL database/m.test(text.slice(0, 4096))),
+  wrote: ({ kind }) => kind === 'pg-custom' || kind === 'pg-tar' || kind === 'sql',
+  sqlSigns: [
+    /^-- (?:PostgreSQL database|Adminer\w* \S+ PostgreSQL)|^ *Target Server Type *: (?:PGSQL|PostgreSQL)/m,
+    /^(?:SET (?:statement_timeout|client_encoding|search_path|session_replication_role)|SELECT pg_catalog|\\c(?:onnect)? )/m,
+    /^(?:COPY .{1,2000} FROM stdin|CREATE EXTENSION|(?:CREATE|DROP) TABLE (?:IF(?: NOT)? EXISTS )?"?public"?\.)/im,
+    /^(?!--)[^'\n]{0,200}\b(?:character varying|timestamptz|jsonb|OWNER TO)\b/im,
+  ],
   imageFor(start) {
     const major = majorOf(start);
-    if (major === undefined) return isCutInHeader(start) ? USUAL : undefined;
-    const extensions = [...start.text.matchAll(/CREATE EXTENSION IF NOT EXISTS "?([\w-]+)/g)];
-    return imageWith(
-      extensions.map(([, name = '']) => name),
-      major,
-    );
+    return major && imageWith(extensionsIn(start), major);
   },
-  usualImage: USUAL,
-  service: () => ({ environment: { POSTGRES_HOST_AUTH_METHOD: 'trust' } }),
+  usualImage: `postgres:${USUAL}`,
+  usualImageFor: (start) => imageWith(extensionsIn(start), USUAL),
+  unpublished: [[/^postgres:8\.[0-3]$/, 'postgres:8.4']],
+  service: () => ({
+    environment: { POSTGRES_HOST_AUTH_METHOD: 'trust' },
+    // Docker's 64 MB of shared memory are too few to build a large index in parallel.
+    volumes: [{ type: 'tmpfs', target: '/dev/shm' }],
+  }),
   entry: (path) => ({ postgres: path }),
   inDirectory: [/^toc\.dat$/],
   findLacking,
 };
 
+const extensionsIn = ({ text }: DumpStart): string[] =>
+  [...text.matchAll(/CREATE EXTENSION IF NOT EXISTS "?([\w-]+)/g)].map(([, name = '']) => name);
+
 /** The version of pg_dump counts, not that of the dumped server: an older server may be unable to read what it writes. */
 function majorOf({ kind, text }: DumpStart): string | undefined {
   const version =
     kind === 'sql'
-      ? /^-- Dumped by pg_dump version (\d+(?:\.\d+)?)/m.exec(text)?.[1]
+      ? (/^-- (?:Dumped by pg_dump version|Adminer\w* \S+ PostgreSQL) (\S+)/m.exec(text)?.[1] ??
+        navicatVersionIn(preambleOf(text))?.join('.'))
       : versionIn(Buffer.from(text.slice(0, 1024), 'latin1'));
-  return /^(?:[89]\.\d|\d+)/.exec(version ?? '')?.[0];
+  return /^(?:[89]\.\d|\d+(?:(?:beta|rc)\d)?)/.exec(version ?? '')?.[0];
 }
 
 /** The newest release of PostGIS that has an image for the major version. */

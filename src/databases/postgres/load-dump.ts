@@ -83,6 +83,7 @@ export async function loadPostgresDump(
     /** Names of another database than the service's own have it in front. */
     counted,
     ...loading.warned,
+    isKnownComplete: script.showsEnd,
     ...(named && { createdRoles: named.created }),
     /** As after `pg_dumpall --no-role-passwords`. */
     hasLostPasswords:

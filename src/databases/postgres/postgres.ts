@@ -33,10 +33,6 @@ export const POSTGRES = {
       database: databaseField,
     },
     family: 'postgres',
-    isOwn: ({ kind, head }) =>
-      kind === 'pg-custom' ||
-      kind === 'pg-tar' ||
-      (kind === 'sql' && /PostgreSQL database/.test(head.toString('latin1', 0, 4096))),
     versionIn: (head) =>
       /^-- Dumped by pg_dump version ([\d.]+)/m.exec(head.toString('latin1'))?.[1] ?? versionIn(head),
     // Since version 10.

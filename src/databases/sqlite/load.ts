@@ -32,7 +32,7 @@ export async function loadSqlite(
   dump: Readable,
   log: Readable = Readable.from([]),
 ) {
-  const { kind, stream } = await openDump(dump);
+  const { kind, head, stream } = await openDump(dump);
   if (kind !== 'sqlite' && kind !== 'sql') {
     stream.destroy();
     throw finding(`${target.path}: expected an SQLite database or its dump, got ${DUMP_KIND_NAMES[kind]}`, {
@@ -80,6 +80,8 @@ export async function loadSqlite(
     tables: rows.length,
     rows: rows.reduce((sum, one) => sum + one, 0),
     counted: { amounts: { tables }, flaws: {}, definitions },
+    // Only a transaction has an end that can be missing.
+    isKnownComplete: kind === 'sqlite' || /^BEGIN\b/m.test(head.toString('latin1')),
     ...warnOf(fullTextDiffers ? [found('dump-full-text-index-stale')] : []),
   };
 }

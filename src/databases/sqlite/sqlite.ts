@@ -9,8 +9,6 @@ import { loadSqlite } from './load.ts';
 import { openSqliteRows } from './row-source.ts';
 import { finding } from '../../support/errors.ts';
 
-const START_OF_DUMP = 'PRAGMA foreign_keys=OFF;';
-
 /** No server has to run. The service only owns the volume, and runs the commands of expectations. */
 const IMAGE = 'python:3.13-slim';
 
@@ -19,7 +17,7 @@ export const SQLITE = {
   kind: 'sqlite',
   isCalled: (path) => /\.(?:db|sqlite3?)$/i.test(path),
   isFile: ({ kind }) => kind === 'sqlite',
-  isDump: ({ head }) => head.toString('latin1').startsWith(START_OF_DUMP),
+  isDump: ({ head }) => head.toString('latin1').startsWith('PRAGMA foreign_keys=OFF;'),
   openRows: openSqliteRows,
   digestModule: () => readFileSync(join(import.meta.dirname, 'sqlite-digests.py'), 'utf8'),
   advise,
@@ -32,7 +30,12 @@ export const SQLITE = {
     inVolume: { put },
   },
   alone: {
-    wrote: ({ kind, text }) => kind === 'sqlite' || text.startsWith(START_OF_DUMP),
+    wrote: ({ kind }) => kind === 'sqlite' || kind === 'sql',
+    sqlSigns: [
+      /^-- Adminer\w* \S+ SQLite/m,
+      /^(?:PRAGMA |BEGIN TRANSACTION;\s+(?:CREATE|DROP) TABLE )/m,
+      /^(?!--)[^'\n]{0,200}\bAUTOINCREMENT\b/im,
+    ],
     imageFor: () => IMAGE,
     usualImage: IMAGE,
     service: () => ({ command: ['sleep', 'infinity'] }),

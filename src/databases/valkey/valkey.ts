@@ -94,6 +94,11 @@ const aloneOf = (name: 'valkey' | 'redis', usualImage: string): Alone => ({
     return valkey === undefined ? redis && `redis:${redis}` : `valkey/valkey:${valkey}`;
   },
   usualImage,
+  // Hosted services state such versions.
+  unpublished: [
+    [/^redis:6\.3$/, 'redis:6.2'],
+    [/^redis:7\.1$/, 'redis:7.2'],
+  ],
   entry: (path) => ({ [name]: path }),
   inDirectory: [/^[^/]+\.base\.rdb$/, /^[^/]+\.aof\.manifest$/],
 });

@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
+import { chooseImage } from '../../databases/alone.ts';
 import { familyOf, kindOfImage } from '../../databases/recognise.ts';
 import { askedBackup } from '../../sources/asked.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
@@ -10,11 +11,11 @@ import { createPrivateFolder } from '../../support/private-folder.ts';
 import { type BackupDrill, isStackName, type RestoreEntry } from '../../project/drill-file/definition.ts';
 import type { DumpPatterns } from '../../project/drill-file/several-dumps.ts';
 import { findItem, type FindOptions } from '../../pipeline/locate/find-stored.ts';
-import { type Identified, identifyDump, statesNoVersion } from '../../pipeline/locate/identify-dump.ts';
+import { type Identified, identifyDump } from '../../pipeline/locate/identify-dump.ts';
 
 const STACK = 'dump';
 
-/** Returns the drill with that stack. @throws DrillError as `findItem` and `identifyDump`; `usage` if a dump states no version */
+/** Returns the drill with that stack. @throws DrillError as `findItem` and `identifyDump` */
 export async function withServers(
   written: BackupDrill,
   store: Pick<FindOptions, 'base' | 'open'>,
@@ -56,10 +57,8 @@ async function planServer(
     findItem(from, path, options),
   );
   const database = requireSame(name, named, dump);
-  // SQLite has no server, and so no version to ask for.
-  const image =
-    given ?? (dump.database || !('images' in database) ? database.alone.imageFor(dump) : undefined);
-  if (image === undefined) throw statesNoVersion(dump, database);
+  const chosen = given === undefined ? chooseImage(database.alone, dump) : { image: given };
+  const { image } = chosen;
   const ofImage = kindOfImage(image);
   if (ofImage !== undefined && !('load' in fields) && familyOf(ofImage) !== familyOf(database.kind))
     throw usage(
@@ -68,7 +67,7 @@ async function planServer(
     );
   const defaults = database.alone.entry(pattern);
   return {
-    service: { image, ...database.alone.service?.(dump) },
+    service: { ...chosen, ...database.alone.service?.(dump) },
     entry: { ...(named === database && defaults), ...fields, from } as RestoreEntry,
   };
 }

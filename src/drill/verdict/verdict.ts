@@ -61,7 +61,8 @@ export function judge(facts: VerdictFacts): { verdict: Verdict; reason: string }
     ...ofObjectives(facts),
     ...ofCleanup(facts),
   ];
-  if (objections.length === 0) return { verdict: 'recovered', reason: recoveredReason(facts) };
+  if (objections.length === 0)
+    return { verdict: 'recovered', reason: recoveredReason(facts) + describeOpenEnd(facts) };
   const verdict = worstOf(objections.map((objection) => objection.verdict));
   const worst = objections.filter((objection) => objection.verdict === verdict);
   const others = worst.reduce((sum, { things }) => sum + things, -1);
@@ -248,6 +249,14 @@ function recoveredReason(facts: VerdictFacts): string {
   }
   const limit = facts.hasNoApplication ? '; no application was tested' : '';
   return `${time}; ${writes}${limit}${basis ? `; ${describeBasis(basis)}` : ''}`;
+}
+
+/** Fixtures and production's counts show a cut in any dump. */
+function describeOpenEnd({ checks, basis }: VerdictFacts): string {
+  const isCompared =
+    basis?.comparedWith === 'fixtures' || (basis?.comparedWith === 'production' && !basis.isPartial);
+  const isOpen = checks.some(({ reasons = [] }) => reasons.some(({ code }) => code === 'dump-has-no-end'));
+  return isOpen && !isCompared ? '; the dump marks no end, so a cut between statements cannot be seen' : '';
 }
 
 /** Splits the reason of a verdict into its first problem and the number of the others, such as "2 more problems". */

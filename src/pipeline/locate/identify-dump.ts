@@ -5,13 +5,20 @@ import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
 import type { DumpStart } from '../../databases/alone.ts';
 import { type DumpKind, openPlain } from '../../databases/common/dump-format.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
+import { writerOf } from '../../databases/writer.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
+import { asPattern } from '../../sources/find.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { freeName } from '../../support/free-name.ts';
 import { commonFolders } from './search/top-folder.ts';
 
-export interface Identified extends DumpStart {
+interface ReadStart extends DumpStart {
+  /** Whether the dump ends there. */
+  readonly isWhole: boolean;
+}
+
+export interface Identified extends ReadStart {
   readonly path: string;
   /** Undefined for a text that does not say it. */
   readonly database: StandaloneDatabase | undefined;
@@ -39,10 +46,7 @@ export async function identifyDump(item: StoredItem, find: Find): Promise<Identi
   return identifyDirectory(path, files, find, top?.length ?? 0);
 }
 
-const writerOf = (start: DumpStart): StandaloneDatabase | undefined =>
-  STANDALONE.find(({ alone }) => alone.wrote(start));
-
-async function readStart(item: StoredItem): Promise<DumpStart> {
+async function readStart(item: StoredItem): Promise<ReadStart> {
   try {
     const { kind, stream } = await openPackedDump(await openDecrypted(item), item.path);
     return await take(kind, stream);
@@ -54,7 +58,7 @@ async function readStart(item: StoredItem): Promise<DumpStart> {
   }
 }
 
-async function take(kind: DumpKind | undefined, stream: Readable): Promise<DumpStart> {
+async function take(kind: DumpKind | undefined, stream: Readable): Promise<ReadStart> {
   let text = '';
   stream.on('error', () => undefined);
   for await (const chunk of stream as AsyncIterable<Buffer>) {
@@ -75,7 +79,7 @@ async function identifyDirectory(
     for (const pattern of database.alone.inDirectory ?? []) {
       const entry = entries.find((one) => pattern.test(one.path.split('/').slice(depth).join('/')));
       if (!entry) continue;
-      const file = await find(posix.join(path, entry.path));
+      const file = await find(asPattern(posix.join(path, entry.path)));
       const { stream } = await openPlain(await openDecrypted(file), file.path);
       return { ...(await take(undefined, stream)), path, database };
     }
@@ -86,12 +90,10 @@ async function identifyDirectory(
   );
 }
 
-export const statesNoVersion = ({ path }: Identified, database?: StandaloneDatabase): DrillError =>
+export const showsNoDatabase = ({ path }: Identified): DrillError =>
   usage(
-    database
-      ? `${path} does not state which version of ${database.name} wrote it`
-      : `${path} is a text file that names no database server and no version, as a dump does in its first lines`,
-    `If it is a dump, name the image of its server, such as ${database?.alone.usualImage ?? 'postgres:17'}: pass it with --image, or set \`image\` in the restore target.`,
+    `${path} is a text file that does not show which database it is for`,
+    'If it is a dump, pass the image of its server with --image. For SQLite, write a drill file with a `sqlite` restore target.',
   );
 
 /** Returns the name of its drill: `shop-dump` for `backups/shop-2027-01-04.sql.gz`. */

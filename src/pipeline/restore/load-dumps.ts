@@ -1,6 +1,6 @@
 // Dumps of databases: loaded into the running server of the stack, or put into its volume before it starts.
 import type { Readable } from 'node:stream';
-import type { Loaded } from '../../databases/dumps.ts';
+import { type Loaded, withWarning } from '../../databases/dumps.ts';
 import { DUMPS, type SqlKind } from '../../databases/all.ts';
 import { type Dump, openDump } from '../../databases/common/dump-format.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
@@ -16,6 +16,7 @@ import { inUsersWords } from '../../project/compose/names.ts';
 import type { DatabaseFile, DumpTarget } from '../../project/drill-file/targets.ts';
 import { hasNoApplication, type Session } from '../deploy/session.ts';
 import { createDestination } from './files.ts';
+import { inOtherVersion } from './other-version.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { findLockedOut } from './sign-in.ts';
@@ -68,12 +69,6 @@ export async function loadDump(
   return { ...loaded, counted: { ...loaded.counted, flaws: { ...loaded.counted.flaws, ...flaws } } };
 }
 
-const withWarning = (loaded: Loaded, warning: Finding): Loaded => ({
-  ...loaded,
-  warnings: [...loaded.warnings, warning.text],
-  codedWarnings: [...(loaded.codedWarnings ?? []), warning],
-});
-
 /** Returns each warning as a finding. A server's own words share one code. */
 export const warningsOf = ({ warnings, codedWarnings = [] }: Loaded): Finding[] =>
   warnings.map(
@@ -115,7 +110,7 @@ async function judged(
 ): Promise<Loaded> {
   const { replaced, unproven, explain } = judgeOf(service.image, swarm.lab.images, head);
   try {
-    const loaded = { ...(await load()), unproven };
+    const loaded = { ...(await inOtherVersion(service, load)), unproven };
     return replaced === undefined || unproven !== undefined
       ? loaded
       : withWarning(loaded, found('dump-loaded-into-substitute', replaced));

@@ -1,5 +1,4 @@
 // Another version of a database server than the compose file names: what it loads or refuses may say nothing about the user's own.
-import { DATABASES } from '../../databases/all.ts';
 import { parseImageName } from '../../lab/named/name.ts';
 import { isSubstituted, standInFor } from '../../lab/named/stand-ins.ts';
 import type { ImageFact } from '../../lab/lab.ts';
@@ -18,8 +17,8 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
   if (software === undefined || !isSubstituted(image, images))
     return { replaced: undefined, unproven: undefined, explain: (error: DrillError) => error };
   const replaced = { image, software };
-  const [written = ''] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);
-  const numbers = databaseOfKind(kindOfImage(image))?.dumps?.versionNumbers ?? 2;
+  const { versionIn, versionNumbers: numbers = 2 } = databaseOfKind(kindOfImage(image))?.dumps ?? {};
+  const written = versionIn?.(head) ?? '';
   const isNewerThan = (other: string): boolean => isLater(written, other, numbers);
   return {
     /** What runs in place of the image; undefined if the lab has the image. */

@@ -312,10 +312,7 @@ const Fields = z.strictObject({
     .describe('services that must not run in a drill, with the reason'),
   rto: Duration.optional().describe('how long a recovery may take'),
   rpo: Duration.optional().describe('how old the restored data may be'),
-  tags: z
-    .array(z.enum(['smoke', 'nightly', 'weekly']))
-    .min(1)
-    .optional(),
+  tags: z.array(z.enum(['smoke', 'nightly', 'weekly'])).optional(),
 });
 export const BackupDrill = Fields.superRefine(
   (

@@ -5,9 +5,10 @@ import { OF_DAMAGED_DUMP, type StandaloneDatabase, STANDALONE } from '../../data
 import { kindOfImage } from '../../databases/recognise.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import { findItem, storesOf } from '../../pipeline/locate/find-stored.ts';
-import { identifyDump, nameOfDump, statesNoVersion } from '../../pipeline/locate/identify-dump.ts';
+import { identifyDump, nameOfDump, showsNoDatabase } from '../../pipeline/locate/identify-dump.ts';
 import { isNamedAsDump } from '../../pipeline/locate/search/stored-dumps.ts';
 import { requireKey } from '../../sources/archives/decrypt.ts';
+import { asPattern } from '../../sources/find.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
 import { withoutEncryption } from '../../support/file-extensions.ts';
@@ -45,18 +46,20 @@ export async function writeDumpDrills(
       ...(key !== undefined && { key: resolve(key) }),
       ...(passphraseFile !== undefined && { 'passphrase-file': resolve(passphraseFile) }),
     };
-    const pattern = `/${basename(real)}`;
+    const pattern = asPattern(`/${basename(real)}`);
     const { alone } = await findDatabase(from, pattern, options).catch((error: unknown) => {
       throw error instanceof DrillError
         ? reworded(
             error,
-            error.message.replace(pattern, () => path),
+            error.message.replace(`/${basename(real)}`, () => path),
           )
         : error;
     });
     const entry = { ...alone.entry(pattern), ...(image !== undefined && { image }) };
     const name = nameOfDump(path, [...taken, ...dumps.map((one) => one.name)]);
-    const fields = [{ from }, { restore: { db: entry } }, { unused: { '/*': 'not on the command line' } }];
+    const unused = { '/*': 'not on the command line' };
+    // Without a tag, no rule in evidence.yml expects it again.
+    const fields = [{ from }, { restore: { db: entry } }, { unused }, { tags: [] }];
     const text = fields.map((one) => `${yamlLine(one)}\n`).join('');
     // The drill's process reads the file again, and another run may have a dump that gets the same name.
     const file = resolve(reports, 'dumps', sha256(text).slice(0, 12), `${name}.drill.yml`);
@@ -85,7 +88,7 @@ async function findDatabase(
     const dump = await identifyDump(item, find);
     const database = dump.database ?? STANDALONE.find(({ kind }) => image && kind === kindOfImage(image));
     if (database) return database;
-    throw statesNoVersion(dump);
+    throw showsNoDatabase(dump);
   } catch (error) {
     if (!(error instanceof DrillError) || error.blame !== 'finding') throw error;
     const isOtherFile =

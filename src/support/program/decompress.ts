@@ -24,8 +24,8 @@ const COMPRESSIONS: readonly (readonly [start: RegExp, decompress: Decompress])[
 export const decompressorFor = (start: string): Decompress | undefined =>
   COMPRESSIONS.find(([magic]) => magic.test(start))?.[1];
 
-/** Enough to recognise a tar, and the table of contents in one that pg_dump wrote. */
-const HEAD_BYTES = 1024;
+/** Enough to recognise a tar, the table of contents in one that pg_dump wrote, and the header of a dump in SQL. */
+const HEAD_BYTES = 4096;
 
 /** @param explain returns what to throw instead of an error of the stream */
 export async function readStart(bytes: Readable, explain: (cause: unknown) => unknown = (cause) => cause) {

@@ -46,10 +46,9 @@ test.each([
     { otherEngineVersions: ['29' as const, 'latest' as never] },
     'expected a Docker version like 29, 28.5 or 29.1.3 as a string, got "latest"',
   ],
-  [{ tags: [] }, 'expected tags (one or several of smoke, nightly, weekly), got []'],
   [
     { tags: ['smoke' as const, 'hourly' as never] },
-    'expected tags (one or several of smoke, nightly, weekly), got [smoke, hourly]',
+    'expected tags (any of smoke, nightly, weekly), got [smoke, hourly]',
   ],
   [
     { runsAlone: ' ' },

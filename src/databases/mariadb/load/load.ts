@@ -65,7 +65,7 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
       },
     );
   if (!notes.isCutOff) return undefined;
-  return finding(`the dump is truncated: it does not end with "-- Dump completed" ${where}`, {
+  return finding(`the dump is truncated: it lacks the last lines that its tool writes ${where}`, {
     node,
     code: 'dump-cut-off',
     hint: 'Check the exit code of the dump program, and the free disk space where it writes.',

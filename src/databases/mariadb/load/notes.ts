@@ -1,17 +1,40 @@
 // What the program that wrote a dump says of it in lines of its own. They are read while the dump passes; nothing else of it is.
+import { ADMINER, preambleOf } from '../../common/preamble.ts';
 import { unquoteName } from '../sql.ts';
 
-/** Of a dump of mariadb-dump, mysqldump or phpMyAdmin: both are there, or neither is. */
-const BEGINS = /^-- (?:MySQL|MariaDB) dump |^\/\*!40101 SET @OLD_CHARACTER_SET_CLIENT=/m;
-const ENDS = /^-- Dump completed|^\/\*!40101 SET CHARACTER_SET_CLIENT=@OLD_CHARACTER_SET_CLIENT/;
+/** A line in the preamble of a dump, and the line that its tool then writes at the end. */
+interface Frame {
+  readonly begins: RegExp;
+  readonly ends: RegExp;
+}
+
+/** Older versions than 10.11 write no last comment. */
+const OF_MYSQLDUMP = {
+  begins: /^-- (?:MySQL|MariaDB) dump (?![89]\.|10\.(?:\d|10)\b)/m,
+  ends: /^-- Dump completed/,
+};
+/** Versions before 12 write it without spaces, and do not undo it. */
+const OF_NAVICAT = { begins: /^SET FOREIGN_KEY_CHECKS = 0;/m, ends: /^SET FOREIGN_KEY_CHECKS = 1;/ };
+
+/** Most tools save the session's settings first, and restore them last. */
+function framesOf(preamble: string): Frame[] {
+  const [, saved] = /^(?:\/\*!\d+ )?SET @(OLD_\w+) *= *@@/m.exec(preamble) ?? [];
+  const ofSettings = {
+    begins: new RegExp(String.raw`^(?:/\*!\d+ )?SET @${saved} *=`, 'm'),
+    ends: new RegExp(String.raw`^(?:/\*!\d+ )?SET \w+ *=.*@${saved}\b`),
+  };
+  const frames = [OF_MYSQLDUMP, ADMINER, ofSettings, ...(/^ *Navicat /m.test(preamble) ? [OF_NAVICAT] : [])];
+  return frames.filter(({ begins }) => begins.test(preamble));
+}
+
+/** Up to version 3.3, phpMyAdmin often leaves out the end. */
+const MAY_LACK_END = /^-- phpMyAdmin SQL Dump\s+-- version (?:2|3\.[0-3])\./m;
 /** `mysqldump … >file 2>&1` puts the program's messages into the dump. */
 const MESSAGE = /^(?:mysqldump|mariadb-dump): .*/;
 const NAMES = /^(?:\/\*!\d+ )?SET NAMES '?(\w+)/i;
 const USE = /^USE `((?:[^`]|``)+)`;/;
 const LINES =
-  /^(?:-- (?:MySQL|MariaDB) dump |-- Dump completed|\/\*!\d+ SET |SET NAMES |USE |mysqldump: |mariadb-dump: ).*/gim;
-/** What comes before the first table. */
-const PREAMBLE = /^(?:(?:--|\/\*|SET |START |mysqldump: |mariadb-dump: ).*\n|\s*\n)*/;
+  /^(?:-- (?:MySQL|MariaDB|Adminer|Dump completed|\d{4}-)|(?:\/\*!\d+ )?SET |USE |mysqldump: |mariadb-dump: ).*/gim;
 /** More of a line is of no interest. */
 const WIDTH = 300;
 
@@ -24,23 +47,30 @@ export class DumpNotes {
   message: string | undefined;
   /** Other programs write line breaks in values as they are, and any text may be in a value. */
   readonly #isMarked: boolean;
-  #begun = 0;
-  #ended = 0;
+  /** How often each frame has begun and not ended. */
+  readonly #open: Map<Frame, number>;
+  readonly #mayLackEnd: boolean;
 
   /** @param head first bytes of the dump */
   constructor(head: Buffer) {
-    const [start = ''] = PREAMBLE.exec(head.toString('latin1')) ?? [];
-    this.#isMarked = BEGINS.test(start) || MESSAGE.test(start);
+    const preamble = preambleOf(head.toString('latin1'));
+    this.#open = new Map(framesOf(preamble).map((frame) => [frame, 0]));
+    this.#isMarked = this.#open.size > 0 || MESSAGE.test(preamble);
+    this.#mayLackEnd = MAY_LACK_END.test(preamble);
+  }
+
+  get #lacksEnd(): boolean {
+    return [...this.#open.values()].some((open) => open > 0);
   }
 
   /** Whether an end is missing, also where several dumps are in one file. */
   get isCutOff(): boolean {
-    return this.#begun > this.#ended;
+    return this.#lacksEnd && !this.#mayLackEnd;
   }
 
   /** One that was written without comments and settings does not show its end. */
   get isKnownComplete(): boolean {
-    return this.#begun > 0 && !this.isCutOff;
+    return this.#open.size > 0 && !this.#lacksEnd;
   }
 
   /** Passes the dump on as it is. */
@@ -63,8 +93,8 @@ export class DumpNotes {
       const [, used = ''] = USE.exec(line) ?? [];
       this.databases.add(unquoteName(Buffer.from(used, 'latin1').toString()));
       if (!this.#isMarked) continue;
-      if (BEGINS.test(line)) this.#begun++;
-      if (ENDS.test(line)) this.#ended++;
+      for (const [frame, open] of this.#open)
+        this.#open.set(frame, open + Number(frame.begins.test(line)) - Number(frame.ends.test(line)));
       this.message ??= MESSAGE.exec(line)?.[0].slice(0, WIDTH);
     }
   }

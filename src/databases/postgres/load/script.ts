@@ -1,6 +1,7 @@
 // A dump as SQL on its way to psql, which gets it as it is. One thing is kept from it: it would run the rows of a table as statements when the
 // table is missing. So each COPY that pg_dump announces is tried without rows first, and the rows of one that fails are left out.
 import type { Readable } from 'node:stream';
+import { ADMINER } from '../../common/preamble.ts';
 
 const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
@@ -41,6 +42,7 @@ export class DumpScript {
   readonly #begun = new Set<string>();
   /** Whether pg_dump wrote it. What others write may have a dump of pg_dump in a value. */
   #isMarked = false;
+  #isOfAdminer = false;
   #hasRows = false;
   #isInRows = false;
   #isDataNext = false;
@@ -59,6 +61,11 @@ export class DumpScript {
   /** Whether it has the end that its beginning promises. */
   get isComplete(): boolean {
     return this.#begun.size === 0 && !this.#isInRows;
+  }
+
+  /** Whether its beginning promises an end. */
+  get showsEnd(): boolean {
+    return this.#isMarked || this.#isOfAdminer;
   }
 
   /** @param accepts sends a COPY without rows, and returns whether the server takes it */
@@ -141,6 +148,10 @@ export class DumpScript {
     if (/^(?:INSERT|COPY)/.test(line)) this.#hasRows = true;
     if (/^ALTER ROLE .* WITH /.test(line) && this.roles !== 'with passwords')
       this.roles = / PASSWORD '/.test(line) ? 'with passwords' : 'without passwords';
+    if (!this.#hasRows && ADMINER.begins.test(line)) {
+      this.#isOfAdminer = true;
+      this.#begun.add('Adminer');
+    } else if (ADMINER.ends.test(line)) this.#begun.delete('Adminer');
     if (!this.#isMarked) return;
     if (comment) this.#begun[comment[2] ? 'delete' : 'add'](comment[1] ?? '');
     else if (line.startsWith('-- Data for Name: ')) this.#isDataNext = true;

@@ -1,8 +1,10 @@
 // Reads a dump as far as `init` needs it: which database wrote it, whether it has roles, and which table an expectation can ask for.
 import type { Readable } from 'node:stream';
-import { DUMPS, SQL_SERVERS } from '../../../databases/all.ts';
+import { SQL_SERVERS } from '../../../databases/all.ts';
 import { openPackedDump } from '../../../databases/common/dump-in-tar.ts';
 import type { Dumps } from '../../../databases/dumps.ts';
+import { preambleOf } from '../../../databases/common/preamble.ts';
+import { writerOf } from '../../../databases/writer.ts';
 import { linesOf } from '../../../sources/tool.ts';
 import { comesAndGoes } from './comes-and-goes.ts';
 import { DumpTimes, TABLE } from './dump-times.ts';
@@ -50,7 +52,9 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
   const { kind, head, stream } = await openPackedDump(await open(), name);
   stream.on('error', () => undefined);
   const isArchive = kind === 'pg-custom' || kind === 'pg-tar';
-  const writer = Object.values(DUMPS).find((dumps) => dumps.isOwn?.({ kind, head }));
+  // Applications bring scripts of their own, which show their database only in their tables.
+  const from = writerOf({ kind, text: preambleOf(head.toString('latin1')) });
+  const writer = from && 'sql' in from ? from.dumps : undefined;
   if (!writer) {
     stream.destroy();
     return undefined;

@@ -12,6 +12,10 @@ export const found = defineFindings({
     `the dump is from version ${params.dumpVersion}, so ${params.image} may be unable to load it: the lab used ${describeSubstitute(params)}`,
   'dump-loaded-into-substitute': (params: Substitute) =>
     `loading the dump was tested only with ${describeSubstitute(params)}`,
+  'dump-loaded-into-other-version': ({ image, stated }: { image: string; stated?: string | undefined }) => ({
+    text: `${stated === undefined ? 'the dump states no version' : `the image ${stated} was never published`}, so the drill used ${image}`,
+    advice: "To test production's version, pass its image with --image, or set `image` in the restore target",
+  }),
   'dump-roles-created': ({ roles }: { roles: readonly string[] }) => ({
     text: `the dump names roles that it does not create, so the drill created them without login: ${roles.join(', ')}`,
     advice: 'Create these roles before a real restore, or back them up with the dump',

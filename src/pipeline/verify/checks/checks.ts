@@ -91,7 +91,8 @@ function observeArrival(name: string, { compared, differences, isUnlisted }: Arr
 
 function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
   if (entry.kind !== 'dump') return [];
-  const { tables, rows, uncounted } = entry;
+  const { tables, rows, uncounted, isKnownComplete = true } = entry;
+  const remarks = isKnownComplete ? [] : [foundInRestore('dump-has-no-end', { subject: name })];
   const doubt =
     entry.unproven ??
     (uncounted === undefined ? undefined : foundInRestore('dump-not-counted', { error: uncounted }));
@@ -107,6 +108,8 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
             compared: tables,
             differences: rows > 0 ? [] : [foundInRestore('dump-has-no-rows', { subject: name, tables })],
             detail: describeLoaded(tables, rows),
+            excluded: remarks.map(({ text }) => ({ what: text, count: 1 })),
+            remarks,
           }),
   });
   return [mayBeEmpty(check, restored, name)];

@@ -7,7 +7,7 @@ function imageFor(server: string, client: string, ...extensions: string[]) {
     `-- Dumped by pg_dump version ${client}`,
     ...extensions.map((name) => `CREATE EXTENSION IF NOT EXISTS ${name} WITH SCHEMA public;`),
   ].join('\n');
-  return POSTGRES_ALONE.imageFor({ kind: 'sql', text, isWhole: false });
+  return POSTGRES_ALONE.imageFor({ kind: 'sql', text });
 }
 
 test('takes the major version of pg_dump, whose output an older server may refuse', () => {

@@ -13,6 +13,8 @@ export const found = defineFindings({
     `${params.subject}: ${params.differingFiles} of ${params.files} files do not match the backup's listing`,
   'dump-has-no-rows': ({ subject, tables }: { subject: string; tables: number }) =>
     `${subject}: the dump has ${count(tables, 'table')}, but no rows`,
+  'dump-has-no-end': ({ subject }: { subject: string }) =>
+    `${subject}: the format of the dump marks no end, so a cut between statements cannot be seen`,
   'dump-not-counted': ({ error }: { error: string }) => error,
 });
 

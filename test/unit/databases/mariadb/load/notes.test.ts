@@ -40,3 +40,29 @@ test('finds the message of the program that wrote it, and the character sets of 
   expect(notes.message).toBe(message);
   expect([...notes.characterSets]).toEqual(['utf8']);
 });
+
+const SAVE = '/*!40014 SET @OLD_UNIQUE_CHECKS=@@UNIQUE_CHECKS, UNIQUE_CHECKS=0 */;\n';
+const RESTORE = '/*!40014 SET UNIQUE_CHECKS=IFNULL(@OLD_UNIQUE_CHECKS, 1) */;\n';
+
+test.for([
+  ['Adminer', '-- Adminer 4.8.1 MySQL 8.0.36 dump\n\nSET NAMES utf8;\n', '\n-- 2026-12-20 03:04:05\n'],
+  [
+    'Navicat',
+    '/*\n Navicat Premium Data Transfer\n*/\n\nSET FOREIGN_KEY_CHECKS = 0;\n',
+    'SET FOREIGN_KEY_CHECKS = 1;\n',
+  ],
+  ['SQLyog', `/*\r\nSQLyog Community\r\n*/\r\n${SAVE}`, RESTORE],
+  ['Sequel Ace', `# Sequel Ace SQL dump\n#\n${SAVE}`, RESTORE],
+  ['Workbench', `CREATE DATABASE  IF NOT EXISTS a;\nUSE a;\n${BEGIN}`, END],
+  ['mysqldump 5.0', `-- MySQL dump 10.10\n${SAVE}`, RESTORE],
+] as const)('knows the end of an export of %s', async ([, begin, end]) => {
+  expect(await read(begin + ROWS + end)).toMatchObject({ isCutOff: false, isKnownComplete: true });
+  expect(await read(begin + ROWS)).toMatchObject({ isCutOff: true, isKnownComplete: false });
+});
+
+test.for([
+  ['Navicat 11', '/*\nNavicat MySQL Data Transfer\n*/\nSET FOREIGN_KEY_CHECKS=0;\n'],
+  ['phpMyAdmin 3.2', `-- phpMyAdmin SQL Dump\n-- version 3.2.4\n${SAVE}`],
+] as const)('expects no end of %s', async ([, begin]) => {
+  expect(await read(begin + ROWS)).toMatchObject({ isCutOff: false, isKnownComplete: false });
+});

@@ -6,6 +6,7 @@ const SUBSTITUTE = { image: 'postgres:15-alpine', software: 'PostgreSQL 17' };
 export const samples: Samples<typeof found> = {
   'dump-newer-than-image': [{ ...SUBSTITUTE, dumpVersion: '17.6' }],
   'dump-loaded-into-substitute': [SUBSTITUTE],
+  'dump-loaded-into-other-version': [{ image: 'postgres:17' }, { image: 'mysql:5.5', stated: 'mysql:5.1' }],
   'dump-roles-created': [{ roles: ['anon', 'authenticated'] }],
   'dump-needs-extension': [{ image: 'postgres:17', extensions: ['pg_graphql', 'supabase_vault'] }],
   'database-logins-not-tested': [
