@@ -24,7 +24,7 @@ afterEach(() => reports[Symbol.asyncDispose]());
 
 const clean = (...args: string[]) =>
   swarmDrill('clean', '--old-runs', '--keep', '1d', '--reports', reports.path, ...args);
-const verify = () => swarmDrill('verify', reports.path, '--key', publicKey);
+const verify = (...options: string[]) => swarmDrill('verify', reports.path, '--key', publicKey, ...options);
 
 test('removes old runs so that the rest verifies, and the removed ones are named', async () => {
   const cleaned = await clean('--signing-key', key);
@@ -93,9 +93,10 @@ test('keeps the run that closes a finding of a run that stays', async () => {
   });
   const retest = await reports.addRun({ startedAt: '2026-11-25T02:15:07.120Z' });
   await reports.addRun({ startedAt: '2026-11-26T02:15:07.120Z' });
+  const approver = createKeyPair();
   await addAttestation(reports, failed.directory, {
     role: 'closed-by',
-    key: createKeyPair(),
+    key: approver,
     finding: 'total-loss',
     retest: retest.directory,
     at: '2026-11-25T09:00:00.000Z',
@@ -104,8 +105,11 @@ test('keeps the run that closes a finding of a run that stays', async () => {
   expect(stdout).toContain(
     'kept: 2026-11-25T02-15-07Z: it closes a finding of 2026-11-24T02-15-07Z, which stays',
   );
-  const { stdout: verified } = await verify();
-  expect(verified).toMatch(/^10 {2}passed /m);
+  const people = join(reports.path, 'people.yml');
+  await writeFile(people, `people: { approvers: [{ name: Cleo, key: '${approver.id}' }] }`);
+  expect((await verify('--people', people)).stdout).toMatch(/^10 {2}passed /m);
+  // Anybody may have signed it.
+  expect((await verify()).stdout).toMatch(/^10 {2}unproven /m);
 });
 
 test('shows a finding that no one closed before its run was removed', async () => {

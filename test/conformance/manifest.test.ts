@@ -70,10 +70,10 @@ const GOOD: Readonly<Record<string, Row>> = {
     job: `rm live/pictures/{10[0-8],170,250,upload-?}.png; ${CP}`,
     findings: [assumed(16)],
   },
-  'a small spool directory that is emptied': {
-    files: `${FILES}; for n in {1..5}; do echo mail >spool/$n; done`,
+  'a spool directory that is emptied': {
+    files: `${FILES}; for n in {1..20}; do echo mail >spool/$n; done`,
     job: `rm live/spool/*; ${CP}`,
-    findings: [assumed(5)],
+    findings: [assumed(20)],
   },
   'a deleted symlink among others': {
     files: `${FILES}; ln -s dark themes/old`,
@@ -95,9 +95,9 @@ const GOOD: Readonly<Record<string, Row>> = {
 };
 
 const FAULTY: Readonly<Record<string, Row>> = {
-  'a directory of new files that is emptied, which only a person can explain': {
-    files: `${FILES}; for n in {1..20}; do echo mail >spool/$n; done`,
-    job: `rm live/spool/*; ${CP}`,
+  'a directory whose files are replaced by a single one, which only a person can explain': {
+    files: `${FILES}; for n in {1..20}; do echo mail >spool/$n; done; touch -d '2 days ago' spool/*`,
+    job: `cat live/spool/* >live/all; rm live/spool/*; mv live/all live/spool/; ${CP}`,
     findings: [
       { is: 'doubt', code: 'production-directory-mostly-missing', params: { path: 'data/spool', files: 20 } },
       assumed(20),
@@ -344,7 +344,7 @@ describe('the minimums that `init` writes', needs('root', 'python3'), () => {
     ['without a manifest', 'rm backup/manifest.json.gz', 'shop'],
     ['with a damaged one', 'truncate -s 200 backup/manifest.json.gz', 'shop'],
     ['with that of another project', '', 'wiki'],
-  ] as const)('are nine tenths of the rows and pictures %s', async ([, job, project]) => {
-    expect(await floorsAfter(job, project)).toEqual([above(1), 180]);
+  ] as const)('are a tenth of the rows and pictures %s', async ([, job, project]) => {
+    expect(await floorsAfter(job, project)).toEqual([above(1), 20]);
   });
 });
