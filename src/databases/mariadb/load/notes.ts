@@ -16,15 +16,19 @@ const OF_MYSQLDUMP = {
 /** Versions before 12 write it without spaces, and do not undo it. */
 const OF_NAVICAT = { begins: /^SET FOREIGN_KEY_CHECKS = 0;/m, ends: /^SET FOREIGN_KEY_CHECKS = 1;/ };
 
-/** Most tools save the session's settings first, and restore them last. */
+/** Dump tools save the session's settings in versioned comments, and restore them last. A script around the dump may do otherwise. */
+const ofSetting = (name: string): Frame => ({
+  begins: new RegExp(String.raw`^/\*!\d+ SET @OLD_${name}=`, 'm'),
+  ends: new RegExp(String.raw`^/\*!\d+ SET ${name}=.*@OLD_${name}\b`),
+});
+
+/** SQLyog does not save the character set. */
+const OF_SETTINGS = ['CHARACTER_SET_CLIENT', 'UNIQUE_CHECKS'].map(ofSetting);
+
 function framesOf(preamble: string): Frame[] {
-  const [, saved] = /^(?:\/\*!\d+ )?SET @(OLD_\w+) *= *@@/m.exec(preamble) ?? [];
-  const ofSettings = {
-    begins: new RegExp(String.raw`^(?:/\*!\d+ )?SET @${saved} *=`, 'm'),
-    ends: new RegExp(String.raw`^(?:/\*!\d+ )?SET \w+ *=.*@${saved}\b`),
-  };
-  const frames = [OF_MYSQLDUMP, ADMINER, ofSettings, ...(/^ *Navicat /m.test(preamble) ? [OF_NAVICAT] : [])];
-  return frames.filter(({ begins }) => begins.test(preamble));
+  const hasBegun = ({ begins }: Frame): boolean => begins.test(preamble);
+  const ofTools = [OF_MYSQLDUMP, ADMINER, ...(/^ *Navicat /m.test(preamble) ? [OF_NAVICAT] : [])];
+  return [...ofTools.filter(hasBegun), ...OF_SETTINGS.filter(hasBegun).slice(0, 1)];
 }
 
 /** Up to version 3.3, phpMyAdmin often leaves out the end. */

@@ -66,3 +66,10 @@ test.for([
 ] as const)('expects no end of %s', async ([, begin]) => {
   expect(await read(begin + ROWS)).toMatchObject({ isCutOff: false, isKnownComplete: false });
 });
+
+test('judges the dump, and not a script around it', async () => {
+  const [before, after] = ['SET @OLD_AUTOCOMMIT=@@AUTOCOMMIT;\n', 'SET AUTOCOMMIT=@OLD_AUTOCOMMIT;\n'];
+  expect(await read(`${before}${BEGIN}${ROWS}${END}COMMIT;\n`)).toMatchObject({ isCutOff: false });
+  const withoutComments = BEGIN.replace(/^--.*\n/, '');
+  expect(await read(before + withoutComments + ROWS + after)).toMatchObject({ isCutOff: true });
+});
