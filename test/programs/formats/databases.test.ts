@@ -51,6 +51,16 @@ test('finds a copy whose table is older than its index, although each page is wh
   });
 });
 
+test('passes an index that calls a function of the application', async (context) => {
+  const { path } = await withDatabase(
+    context,
+    "db.create_function('lower', 1, str.lower, deterministic=True)",
+    "db.execute('CREATE INDEX by_lower ON notes (lower(text))')",
+    "db.execute('INSERT INTO notes VALUES (?)', ['\\u00c9mile'])",
+  );
+  expect(await readAtRest(context, path)).toEqual([{ path: 'a.db' }]);
+});
+
 test('passes a copy with its logs, and finds one that has only the -shm file', async (context) => {
   const { path } = await withDatabase(context, WAL, 'add(1)', 'os._exit(0)');
   expect(await readAtRest(context, path)).toEqual([{ path: 'a.db' }]);

@@ -21,6 +21,8 @@ LARGEST_COPY = 256 << 20
 UNSUPPORTED = re.compile("syntax error|unrecognized token|no such|unknown|unable to validate|unsafe use|out of memory")
 # Since 3.44, SQLite compares a full-text index with its table. Applications may index only some rows, and can rebuild the index.
 FULL_TEXT = re.compile(r"malformed inverted index for FTS|fts5: ")
+# So many complaints are searched for one that is damage.
+MOST_LINES = 10_000
 
 
 def glance(file: BinaryIO) -> Verdict | None:
@@ -98,8 +100,9 @@ def run_check(address: str, pragma: str) -> Verdict:
             database.execute("PRAGMA locking_mode = EXCLUSIVE")
             database.executescript("PRAGMA trusted_schema = OFF; PRAGMA ignore_check_constraints = ON; PRAGMA synchronous = OFF")
             said = database.execute(f"PRAGMA {pragma}(1)").fetchone()[0]
-            if FULL_TEXT.match(said):
-                said = next((line for (line,) in database.execute(f"PRAGMA {pragma}") if not FULL_TEXT.match(line)), None)
+            if said != "ok" and (FULL_TEXT.match(said) or is_of_computed_index(database, said)):
+                lines = [line for (line,) in database.execute(f"PRAGMA {pragma}({MOST_LINES})") if not is_of_computed_index(database, line)]
+                said = next((line for line in lines if not FULL_TEXT.match(line)), None if lines else "ok")
     except sqlite3.DatabaseError as error:
         if error.sqlite_errorcode & 0xFF not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
             return UNKNOWN
@@ -109,3 +112,11 @@ def run_check(address: str, pragma: str) -> Verdict:
     if said == "ok":
         return WHOLE
     return UNKNOWN if UNSUPPORTED.search(said) else broken(f"{pragma}: {said.splitlines()[-1]}")
+
+
+def is_of_computed_index(database: sqlite3.Connection, complaint: str) -> bool:
+    """An application may replace functions such as `lower`. This SQLite then computes other entries for an index that calls them."""
+    found = re.fullmatch(r"(?:row \d+ missing from|wrong # of entries in) index (.+)", complaint)
+    query = """SELECT 1 FROM sqlite_master, pragma_index_list(tbl_name) AS list, pragma_index_xinfo(list.name) AS keys
+        WHERE sqlite_master.name = ?1 AND list.name = ?1 AND (list.partial OR keys.cid = -2)"""
+    return found is not None and database.execute(query, [found[1]]).fetchone() is not None
