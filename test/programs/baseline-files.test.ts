@@ -153,7 +153,7 @@ describe(
     const own = `mkdir a/run; echo started > a/app.log; echo 7 > a/run/worker-a; echo '[]' > a/cards.json
     sqlite3 a/app.db "CREATE TABLE notes (id INTEGER PRIMARY KEY, body); CREATE TABLE workers (name PRIMARY KEY, boots);
     INSERT INTO workers VALUES ('a', 1)"`;
-    const seed = `mkdir a/uploads; echo invoice | tee a/uploads/1.txt a/uploads/2.txt a/session; echo '[1]' > a/cards.json
+    const seed = `mkdir a/uploads a/cache; echo invoice | tee a/cache/page a/uploads/1.txt a/uploads/2.txt a/session; echo '[1]' > a/cards.json
     sqlite3 a/app.db "INSERT INTO notes VALUES (1, 'milk'), (2, 'tea')"; touch -d yesterday a/*.* a/session a/*/*`;
     const sql = (text: string): string => `sqlite3 app.db "${text}"`;
     /** The session changes by itself during the job. */
@@ -167,6 +167,7 @@ describe(
     test.for<[string, string, string, string]>([
       ['empties a fixture', ': > uploads/1.txt', DESTROYED, DESTROYED],
       ['removes a fixture', 'rm uploads/1.txt; touch uploads/new', DESTROYED, 'fail files-missing'],
+      ['clears a cache that `seed` has filled', 'rm cache/page', UNCLEAR, 'fail files-missing'],
       ['deletes seeded rows', sql('DELETE FROM notes'), DESTROYED, 'fail rows-lost'],
       ['overwrites a fixture', 'echo a placeholder > uploads/1.txt', UNCLEAR, UNCLEAR],
       ['replaces a numbered fixture', 'rm uploads/1.txt; touch uploads/3.txt', UNCLEAR, UNCLEAR],

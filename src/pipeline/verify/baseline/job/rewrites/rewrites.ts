@@ -1,6 +1,7 @@
 // Judges data that was read after the application had started again: what the application may rewrite, and what it has destroyed.
 import { posix } from 'node:path';
 import type { Item } from '../../../../../model/item.ts';
+import { comesAndGoes } from '../../../../locate/search/comes-and-goes.ts';
 import type { Judged, Take, Versions } from '../../compare/compare.ts';
 import { isEmptyFile } from '../../files/entry-items.ts';
 import { type FindSuccessor, findSuccessors } from './successors.ts';
@@ -55,6 +56,8 @@ export async function judgeRewrites(versions: Versions, rewriting: Rewriting, ta
       // Permissions and definitions were right in the restore, and a starting application may set its own.
       else if (failing.length > 0 && turn === 'after-start') fate = 'rewritten';
       else if (isEmptiedAgain(judged) && !isDeclared(item)) fate = 'unclear';
+      // The restore had it. A `seed` step that signs in also creates sessions and caches, and only a name hints at those.
+      if (fate === 'lost' && turn === 'after-start' && comesAndGoes(item.name)) fate = 'unclear';
       if (fate === 'unclear' || fate === 'lost') rewrites[fate].add(judged, path);
       if (fate === 'lost' && isEmptyFile(restored)) rewrites.hasEmptied = true;
       take(fate === undefined || fate === 'lost' ? judged : { ...judged, outcome: 'rewritten', seen: [] });
