@@ -91,7 +91,10 @@ export const kindsIn = (production: Production | undefined): string[] => [
 /** What a backup leaves out on purpose is missing next to production each night, until one has it again. */
 function coversShortfall(consent: Accepted, change: Change, before: readonly Contents[]): boolean {
   const { ofProduction, kind, name, once, recurring, takenAt } = consent;
-  if (!ofProduction || kind !== change.kind) return false;
+  // Whoever accepts that a table is purged again and again has confirmed that it is the queue or cache that its name suggests.
+  const isKnownQueue =
+    recurring !== undefined && consent.now !== null && change.because === BECAUSE.namedLikeQueue;
+  if (!(ofProduction ?? isKnownQueue) || kind !== change.kind) return false;
   if (recurring !== undefined) return matchesPattern(recurring, change.name);
   const isOver = once && before.some((one) => one.takenAt > takenAt && !one.belowProduction?.includes(name));
   return name === change.name && !isOver && partMissing(change) <= partMissing(consent) * (once ? 1 : 2);

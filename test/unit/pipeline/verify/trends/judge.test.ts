@@ -210,3 +210,30 @@ test('counts only what could have been lost', () => {
   const ofFiles = night(10, {}, { amounts: { folders: { base: 900 } } });
   expect(judge(now, { before: [ofFiles] })).toMatchObject({ isOpen: true });
 });
+
+test('a cache whose purges are accepted may be purged between the manifest and the backup', () => {
+  const purged = (name: string, accepted: boolean) => {
+    const consent = {
+      of: 'db',
+      kind: 'tables',
+      name,
+      recurring: name,
+      before: 55,
+      now: 7,
+      takenAt: '2026-12-01',
+    };
+    const compared = {
+      of: 'db',
+      now: night(11, { [name]: 7 }),
+      before: [],
+      accepted: accepted ? [consent] : [],
+      production: { amounts: { tables: { [name]: 19 } } },
+    };
+    return listChanges(compared as unknown as Compared).some(({ isLoss }) => isLoss);
+  };
+  expect([purged('objectcache', false), purged('objectcache', true), purged('orders', true)]).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});
