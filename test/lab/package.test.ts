@@ -49,7 +49,7 @@ test('ci init writes jobs that install the packages of the project and run the p
   expect(stdout).toContain('`npx swarm-drill keys init`');
   const workflow = await readFile(join(project.home, '.github/workflows/swarm-drill.yml'), 'utf8');
   const action = './node_modules/swarm-drill/entry/github-action';
-  expect(workflow).toContain(`- run: npm ci\n      - uses: ${action}\n`);
+  expect(workflow).toContain(`- run: npm ci --allow-git=root\n      - uses: ${action}\n`);
   expect((await project.run('ls', action)).stdout).toBe('action.yml\ndrill.sh\nimages.sh');
   expect(workflow).not.toContain('start.mjs');
 });

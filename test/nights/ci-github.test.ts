@@ -83,7 +83,7 @@ test.for([
 test('calls the action of the installed package, whose inputs actionlint knows', async (context) => {
   const { text, jobs } = await generate(['nightly']);
   expect(jobs.night.steps.slice(1)).toMatchObject([
-    { run: 'npm ci' },
+    { run: 'npm ci --allow-git=root' },
     { uses: './node_modules/swarm-drill/entry/github-action' },
   ]);
   await write(WORKFLOW, text.replace('ledger-branch:', 'branch:'));

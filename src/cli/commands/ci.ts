@@ -68,7 +68,7 @@ function explainMissing(): string | undefined {
   if (isStartedByPath)
     return relative(FILES, PACKAGE).startsWith('..')
       ? `warning: the CI jobs will not find swarm-drill: it is in ${PACKAGE}, outside of this project\n` +
-          'what to do: Add swarm-drill to this project with `npm install --save-dev <git URL of swarm-drill>`. Then run `npx swarm-drill ci init` again, with --force.'
+          'what to do: Add swarm-drill to this project with `npm install --save-dev --allow-git=root <git URL of swarm-drill>`. Then run `npx swarm-drill ci init` again, with --force.'
       : undefined;
   const manifest = join(FILES, 'package.json');
   if (existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"swarm-drill"')) return undefined;

@@ -34,7 +34,7 @@ const secretsFile = (owner: string): string =>
 /** @param where sets variables for the job */
 const allowEngine = (where: string): string =>
   `If the job's Docker engine has other containers and is not production's, set ${ALLOW_ENGINE} ${where} to the engine's id: docker info --format '{{.ID}}'`;
-const INSTALL = isStartedByPath ? `${programFrom(FILES)} doctor` : 'npm ci';
+const INSTALL = isStartedByPath ? `${programFrom(FILES)} doctor` : 'npm ci --allow-git=root';
 
 export const CI: Readonly<Record<CiKind, CiTemplates>> = {
   github: {

@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: npm ci # @PACKAGE@
+      - run: npm ci --allow-git=root # @PACKAGE@
       - uses: @ACTION@
         with:
           tags: smoke
@@ -49,7 +49,7 @@ jobs:
       @SCOPE@: write # for github-comment in evidence.yml # @EACH_NIGHT_PERMISSION@
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: npm ci # @PACKAGE@
+      - run: npm ci --allow-git=root # @PACKAGE@
       - uses: @ACTION@
         with:
           tags: @GITHUB_TAGS@

@@ -35,7 +35,7 @@
     - for _ in $(seq 60); do apt-get update -qq && break; sleep 10; done
     - apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends docker-cli zstd >/dev/null
     - apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends @PACKAGES@ >/dev/null || true # the run says what is missing # @PACKAGES@
-    - test -f node_modules/.package-lock.json || npm ci # @PACKAGE@
+    - test -f node_modules/.package-lock.json || npm ci --allow-git=root # @PACKAGE@
     - for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep 1; done
     # A damaged file is dropped, and written again after the run. The runner has set `pipefail`.
     - if [ -f "$IMAGES" ]; then zstd --decompress --stdout "$IMAGES" | docker load || rm -f "$IMAGES"; fi
