@@ -95,7 +95,7 @@ async function incompleteJob(): Promise<string> {
 
 /** The page works until the service starts again, on its restored data. */
 function relapsing(): Promise<string> {
-  const start = 'test -e /uploads/a.txt && touch /broken; exec python3 -c "$0"';
+  const start = 'test -e /uploads/a.txt && touch /broken; exec python3 -c "$$0"';
   const web = {
     ...idle,
     command: ['sh', '-c', start, WEB.replace('/uploads/license', '/broken')],
