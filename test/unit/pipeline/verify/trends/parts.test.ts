@@ -122,7 +122,9 @@ test('what is always needed comes on top of the part, and a file with another si
   const drill = drills({ bytes: 10 }, /^config/);
   const config = filesIn('config', 1, 500);
   expect(drill(0, [...config, ...filesIn('a', 1, 10)]).paths).toEqual(['config/0.jpg', 'a/0.jpg']);
-  expect(drill(1, [...config, ...filesIn('a', 2, 9)], { fails: true }).never).toMatchObject([{ folder: 'a', files: 2 }]);
+  expect(drill(1, [...config, ...filesIn('a', 2, 9)], { fails: true }).never).toMatchObject([
+    { folder: 'a', files: 2 },
+  ]);
 });
 
 test('the memory has no names, the newer of two wins, and a damaged one is none', async () => {
