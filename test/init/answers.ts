@@ -4,6 +4,7 @@ const PICTURE = { 'expect.http': '1.jpg', 'expect.contains': 'picture 1' };
 
 export const ANSWERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'volumes-from': { 'expect.sql in label_db': 'orders' },
+  tiers: { 'restore../backups': 'it has backups' },
   'volume-clones': {
     restore: '/var/lib/docker/volumes',
     'restore./var/lib/docker/volumes': '/',
@@ -49,7 +50,11 @@ export const ANSWERS: Readonly<Record<string, Readonly<Record<string, string>>>>
     'runbook.values.<password>': '$MYSQL_ROOT_PASSWORD',
     'runbook.values.<database>': 'blog',
   },
-  'postgres-folder': { 'restore.db': '/', 'expect.sql in db': 'orders' },
+  'postgres-folder': {
+    'restore../backups': 'it has backups',
+    'restore.db': '/',
+    'expect.sql in db': 'orders',
+  },
   'mariadb-folder': { 'restore.site-rows': '/var/lib/mysql', 'expect.sql in mariadb': 'posts' },
   'all-binds': PICTURE,
   'dated-folders': { 'restore../html': 'project' },
