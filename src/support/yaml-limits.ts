@@ -1,9 +1,9 @@
 // What is too large to be read as YAML, by swarm-drill or by a program that it starts.
-import { isAlias, isCollection, isNode, isPair, Lexer, parseAllDocuments, Parser } from 'yaml';
+import { isAlias, isCollection, isMap, isNode, isPair, Lexer, parseAllDocuments, Parser } from 'yaml';
 import { usage } from './errors.ts';
 
-/** In characters, in levels, and in values with all aliases filled in. */
-const LIMITS = { size: 2_000_000, depth: 100, values: 2_000_000 };
+/** In characters, in levels, in values with all aliases filled in, and in keys of one mapping, which Docker compares with each other. */
+const LIMITS = { size: 2_000_000, depth: 100, values: 2_000_000, keys: 10_000 };
 
 /** The library calls itself for each level, and a full stack can end the process. @throws DrillError `usage` */
 export function requireWithinLimits(text: string, name: string): void {
@@ -32,7 +32,7 @@ export function requireWithinLimits(text: string, name: string): void {
 }
 
 /** A few lines of aliases can stand for billions of values. @param top the contents of a document @throws DrillError `usage` */
-export function requireFewAliases(top: unknown, name: string): void {
+export function requireFewValues(top: unknown, name: string): void {
   const anchors = new Map<string, { values?: number }>();
   const count = (node: unknown): number => {
     if (isPair(node)) return count(node.key) + count(node.value);
@@ -46,6 +46,11 @@ export function requireFewAliases(top: unknown, name: string): void {
         );
       return values;
     }
+    if (isMap(node) && node.items.length > LIMITS.keys)
+      throw usage(
+        `${name}: a mapping has more than ${LIMITS.keys.toLocaleString('en')} keys, the limit for a YAML file`,
+        'Check that this is the file you meant. If it is, split the mapping.',
+      );
     const counted: { values?: number } = {};
     if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, counted);
     const items: readonly unknown[] = isCollection(node) ? node.items : [];
@@ -62,7 +67,6 @@ export function requireFewAliases(top: unknown, name: string): void {
 /** For a file that another program reads: it may have several documents, and mistakes. @throws DrillError `usage` */
 export function requireReadable(text: string, name: string): void {
   requireWithinLimits(text, name);
-  if (!text.includes('*')) return;
-  for (const { contents } of parseAllDocuments(text, { uniqueKeys: false }))
-    requireFewAliases(contents, name);
+  if (!text.includes('*') && text.split(':').length <= LIMITS.keys) return;
+  for (const { contents } of parseAllDocuments(text, { uniqueKeys: false })) requireFewValues(contents, name);
 }

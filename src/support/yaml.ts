@@ -17,7 +17,7 @@ import {
 import type { z } from 'zod';
 import { usage } from './errors.ts';
 import { describeIssue, type Issue, listIssues } from './schema-issues.ts';
-import { requireFewAliases, requireWithinLimits } from './yaml-limits.ts';
+import { requireFewValues, requireWithinLimits } from './yaml-limits.ts';
 
 interface YamlSource {
   /** Of the file, for messages. */
@@ -55,7 +55,7 @@ export function readYaml(text: string, { name, hint, texts = [] }: YamlSource) {
     for (const [pattern, reason] of PASTED) if (pattern.test(text)) refuse(text.search(pattern), reason);
     refuse(error.pos[0], describeSyntaxError(error));
   }
-  requireFewAliases(document.contents, name);
+  requireFewValues(document.contents, name);
   /** Numbers that may have a thousands separator. */
   const unclear: { readonly at: number; readonly text: string }[] = [];
   visit(document, {

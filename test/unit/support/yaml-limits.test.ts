@@ -19,6 +19,7 @@ async function asIncluded(text: string): Promise<unknown> {
 
 test.for([
   ['more than 2 million values', aliases(12)],
+  ['more than 10,000 keys', Array.from({ length: 10_001 }, (_, key) => `k${key}: v`).join('\n')],
   ['inside of its own anchor', 'x: &self { again: *self }\n'],
   ['larger than 2 MB', `x: ${'x'.repeat(3_000_000)}\n`],
   ['more than 100 levels', `x: ${'['.repeat(5000)}${']'.repeat(5000)}\n`],
