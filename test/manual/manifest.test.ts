@@ -43,6 +43,14 @@ function manifestOfShop(time: Date): Promise<Buffer> {
     },
     [['', null, mtime], ['previews', null, mtime], ...files],
     { record: 'mount-end', files: files.length, bytes: 24_431, hashes: [] },
+    {
+      record: 'server',
+      project: 'shop',
+      service: 'db',
+      product: 'Postgres',
+      countedAt: time.toISOString(),
+      databases: [{ name: 'shop', tables: [{ name: 'public.orders', rows: 20_000 }] }],
+    },
   ]);
 }
 
@@ -63,8 +71,7 @@ test(`a reader adds a manifest as in ${PAGE}`, needs('restic'), async () => {
 
   const read = (name: string) => readFile(join(sample.home, 'project/reports/latest', name), 'utf8');
   const report = JSON.parse(await read('shop/report.json')) as Report;
-  // This manifest has no database.
-  expect(report.reason).toContain('compared with production (except db)');
+  expect(report.reason).toMatch(/; compared with production$/);
   expect(report.production?.otherImages).toMatchObject([{ service: 'web' }]);
   expect(await read('evidence.json')).toMatch(/"comparedWith": ?"production"/);
   expect((await sample.run('grep -rl passport reports drills')).stdout).toBe('');
