@@ -9,7 +9,7 @@ export const POSTGRES_ALONE: Alone = {
   wrote: ({ kind }) => kind === 'pg-custom' || kind === 'pg-tar' || kind === 'sql',
   sqlSigns: [
     /^-- (?:PostgreSQL database|Adminer\w* \S+ PostgreSQL)|^ *Target Server Type *: (?:PGSQL|PostgreSQL)/m,
-    /^(?:SET (?:statement_timeout|client_encoding|search_path|session_replication_role)|SELECT pg_catalog|\\c(?:onnect)? )/m,
+    /^(?:SET (?:statement_timeout|client_encoding|search_path|session_replication_role)|\\c(?:onnect)? )/m,
     /^(?:COPY .{1,2000} FROM stdin|CREATE EXTENSION|(?:CREATE|DROP) TABLE (?:IF(?: NOT)? EXISTS )?"?public"?\.)/im,
     /^(?!--)[^'\n]{0,200}\b(?:character varying|timestamptz|jsonb|OWNER TO)\b/im,
   ],
