@@ -49,6 +49,7 @@ function manifestOfShop(time: Date): Promise<Buffer> {
       service: 'db',
       product: 'Postgres',
       countedAt: time.toISOString(),
+      defaultDatabase: 'shop',
       databases: [{ name: 'shop', tables: [{ name: 'public.orders', rows: 20_000 }] }],
     },
   ]);
