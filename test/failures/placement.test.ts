@@ -1,7 +1,6 @@
 // A stack that lets a service start without its data is red after a total loss, too, and the first sentence names the mistake.
 import { expect } from 'vitest';
 import { AS_PROJECT, changing, type Expected, green, on, red, testVariants } from './support/variants.ts';
-import { reasonsOf } from '../support/findings.ts';
 
 const nodes = { managers: 1, workers: 1 };
 const ABOVE = { volumes: ['db:/var/lib/postgresql'] };
@@ -9,7 +8,10 @@ const HIDDEN = red('volume-above-data', { service: 'db', path: '/var/lib/postgre
 
 const saying = (verdict: Expected['verdict'], code: string, params: object): Expected => ({
   verdict,
-  more: (report) => expect(reasonsOf(report).find((one) => one.code === code)).toMatchObject({ params }),
+  more: ({ checks }) =>
+    expect(checks.flatMap(({ reasons = [] }) => reasons).find((one) => one.code === code)).toMatchObject({
+      params,
+    }),
 });
 
 await testVariants({
