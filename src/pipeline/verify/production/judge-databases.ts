@@ -87,5 +87,6 @@ function toFinding(server: string, change: Change, now: Contents): Finding {
     // An estimate drifts by a tenth.
     coveredBy: change.because === BECAUSE.unconfirmedEstimate ? percent - 10 : percent,
     coveredInRelease: percent / 2,
+    mayBeQueue: change.because === BECAUSE.namedLikeQueue,
   };
 }

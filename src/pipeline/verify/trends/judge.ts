@@ -3,7 +3,7 @@ import type { Observation } from '../../../model/check.ts';
 import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../model/observation.ts';
-import { matchesPattern } from './accepted.ts';
+import { isOfPurges, matchesPattern } from './accepted.ts';
 import { describeChanges, type ListedChange } from './change-facts.ts';
 import { isOfOneObject } from './change-finding.ts';
 import { compareContents, partMissing } from './compare.ts';
@@ -91,9 +91,7 @@ export const kindsIn = (production: Production | undefined): string[] => [
 /** What a backup leaves out on purpose is missing next to production each night, until one has it again. */
 function coversShortfall(consent: Accepted, change: Change, before: readonly Contents[]): boolean {
   const { ofProduction, kind, name, once, recurring, takenAt } = consent;
-  // Whoever accepts that a table is purged again and again has confirmed that it is the queue or cache that its name suggests.
-  const isKnownQueue =
-    recurring !== undefined && consent.now !== null && change.because === BECAUSE.namedLikeQueue;
+  const isKnownQueue = isOfPurges(consent) && change.because === BECAUSE.namedLikeQueue;
   if (!(ofProduction ?? isKnownQueue) || kind !== change.kind) return false;
   if (recurring !== undefined) return matchesPattern(recurring, change.name);
   const isOver = once && before.some((one) => one.takenAt > takenAt && !one.belowProduction?.includes(name));
