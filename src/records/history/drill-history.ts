@@ -34,14 +34,11 @@ export function collectDrills(
     const isKnown = ({ last, recoveries, starts }: DrillHistory): boolean =>
       last !== undefined && recoveries.length >= samples && (samples === 0 || starts.length >= STARTS);
     if ([...drills.values()].every(isKnown)) break;
-    const isUnended = run.state === 'did not end';
-    // A run that could not even record its plan may have had any drill.
-    for (const drill of isUnended ? drills.values() : [])
-      if (!drill.last && (run.planned.length === 0 || run.planned.includes(drill.drill)))
-        drill.unended ??= run;
-    for (const name of isUnended ? run.planned : []) {
-      const drill = drills.get(name);
-      if (drill && drill.starts.length < STARTS) drill.starts.push(run.startedAt);
+    for (const drill of run.state === 'did not end' ? drills.values() : []) {
+      const isPlanned = run.planned.includes(drill.drill);
+      // A run that could not even record its plan may have had any drill.
+      if (!drill.last && (isPlanned || run.planned.length === 0)) drill.unended ??= run;
+      if (isPlanned && drill.starts.length < STARTS) drill.starts.push(run.startedAt);
     }
     for (const result of run.drills) {
       const drill = drills.get(result.drill);
