@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeExample } from '../src/commands/init/example/write-example.ts';
+import { writeExample } from '../src/operations/init/example/write-example.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { PACKAGE } from '../src/support/project.ts';
 import { MAIN } from '../test/support/program.ts';

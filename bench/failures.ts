@@ -2,7 +2,7 @@
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeExample } from '../src/commands/init/example/write-example.ts';
+import { writeExample } from '../src/operations/init/example/write-example.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { MAIN } from '../test/support/program.ts';
 import { against, id } from './measure.ts';

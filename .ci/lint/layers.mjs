@@ -101,10 +101,10 @@ const LIBRARY = {
   },
   vitest: { may: BELOW_RECORDS },
 
-  'commands/manifest': { may: [...BASICS, 'lab/containers', 'databases', 'sources', MANIFEST] },
-  'commands/init': { may: [...BELOW_STEPS, ...STEPS.slice(0, STEPS.indexOf('pipeline/verify/checks'))] },
+  'operations/manifest': { may: [...BASICS, 'lab/containers', 'databases', 'sources', MANIFEST] },
+  'operations/init': { may: [...BELOW_STEPS, ...STEPS.slice(0, STEPS.indexOf('pipeline/verify/checks'))] },
   // It implements the `Deployment` of `pipeline/deploy`, and reaches the other steps only through `drill-kinds/real-restore.ts`.
-  'commands/restore': {
+  'operations/restore': {
     may: [
       ...TOOLS,
       ...PROJECT,

@@ -21,7 +21,7 @@ export const GUARDED_LIBRARIES = {
     'src/lab/tool-container.ts',
     'src/lab/image/images.ts',
     'src/lab/named/{archive,save}.ts',
-    'src/commands/manifest/files/archive-reader.ts',
+    'src/operations/manifest/files/archive-reader.ts',
     'src/support/program/tar-entries.ts',
   ],
   'age-encryption': [

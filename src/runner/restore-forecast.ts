@@ -3,4 +3,4 @@ import type { ForecastRestore } from '../drill/runtime.ts';
 import type { FoundBackup } from '../drill-kinds/stored-backup/restorer.ts';
 
 export const forecastRestore: ForecastRestore = async (drill, found) =>
-  (await import('../commands/restore/plan/forecast.ts')).forecastRestore(drill, found as FoundBackup);
+  (await import('../operations/restore/plan/forecast.ts')).forecastRestore(drill, found as FoundBackup);

@@ -1,6 +1,6 @@
 // Asks the questions of `init` at a terminal.
-import { type Ask, detailsOf, type Question } from '../commands/init/choices.ts';
-import { inOneLine, readableField } from '../commands/init/drill-text.ts';
+import { type Ask, detailsOf, type Question } from '../operations/init/choices.ts';
+import { inOneLine, readableField } from '../operations/init/drill-text.ts';
 import { hasPerson } from './audience.ts';
 
 /** Returns undefined where nobody would answer: in a pipe, and in CI. */

@@ -40,7 +40,7 @@ test('a twin of 25 lines recovers, and its report shows the screenshot', needs('
   expect(twin().split('\n').length).toBeLessThanOrEqual(25);
   await using project = await VitestProject.create({ 'drills/twin.drill.ts': twin() });
   const { home } = project;
-  await cp(join(ROOT, 'src/commands/init/example/templates/example'), join(home, 'example'), {
+  await cp(join(ROOT, 'src/operations/init/example/templates/example'), join(home, 'example'), {
     recursive: true,
   });
   await symlink(join(ROOT, 'node_modules/puppeteer-core'), join(home, 'node_modules/puppeteer-core'));

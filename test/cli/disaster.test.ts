@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { writeExample } from '../../src/commands/init/example/write-example.ts';
+import { writeExample } from '../../src/operations/init/example/write-example.ts';
 import { MAIN } from '../support/program.ts';
 
 async function exampleWith(lines: string, change: (text: string) => string = (text) => text) {

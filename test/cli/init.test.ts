@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { BackupDrill } from '../../src/project/drill-file/definition.ts';
-import { requireFinished } from '../../src/commands/init/unfinished.ts';
+import { requireFinished } from '../../src/operations/init/unfinished.ts';
 import { parseYaml } from '../../src/support/yaml.ts';
 import { MAIN } from '../support/program.ts';
 

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { initDrill } from '../../src/commands/init/init.ts';
+import { initDrill } from '../../src/operations/init/init.ts';
 import type { Judged } from '../../src/pipeline/verify/application/findings.ts';
 import { sha256 } from '../../src/support/sha256.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';

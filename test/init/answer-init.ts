@@ -2,8 +2,8 @@
 import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import type { Question } from '../../src/commands/init/choices.ts';
-import { initDrill } from '../../src/commands/init/init.ts';
+import type { Question } from '../../src/operations/init/choices.ts';
+import { initDrill } from '../../src/operations/init/init.ts';
 import { writeFiles } from '../compose/support/projects.ts';
 import type { Shop } from '../own-backup/support/shop.ts';
 import { ANSWERS } from './answers.ts';

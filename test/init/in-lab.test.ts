@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { initDrill } from '../../src/commands/init/init.ts';
+import { initDrill } from '../../src/operations/init/init.ts';
 import { outcome, PYTHON, writeFiles } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';

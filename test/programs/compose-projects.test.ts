@@ -8,7 +8,7 @@ import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { basesOf } from '../../src/project/compose/project/dockerfile.ts';
 import { readComposeProject } from '../../src/project/compose/project/read-project.ts';
 import { adaptProject } from '../../src/pipeline/deploy/project/adapt-project.ts';
-import { initDrill, type InitOptions } from '../../src/commands/init/init.ts';
+import { initDrill, type InitOptions } from '../../src/operations/init/init.ts';
 
 let home: string;
 // Root may have to build it.

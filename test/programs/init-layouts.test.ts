@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { UNFILLED } from '../../src/project/drill-file/placeholders.ts';
-import { initDrill } from '../../src/commands/init/init.ts';
+import { initDrill } from '../../src/operations/init/init.ts';
 import { strftime } from '../support/strftime.ts';
 import { zstdOf } from '../support/zstd.ts';
 

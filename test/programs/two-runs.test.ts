@@ -81,7 +81,7 @@ test(
     const sweep = async (): Promise<number> => {
       await inContainer(`await ${imported('lab/embedded-homes.js')}.sweepEmbedded({ all: true });
 await ${imported('sources/cache.js')}.sweepStoreCaches();
-await ${imported('commands/manifest/output.js')}.removeTemporaryFiles(${JSON.stringify(output)});`);
+await ${imported('operations/manifest/output.js')}.removeTemporaryFiles(${JSON.stringify(output)});`);
       const left = (await readdir(directory, { recursive: true })).map((name) => join(directory, name));
       return [lab, cache, temporary].filter((path) => left.includes(path)).length;
     };

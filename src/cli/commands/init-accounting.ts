@@ -6,7 +6,7 @@ import {
   type AccountingOptions,
 } from '../../pipeline/locate/accounting/account-for-backups.ts';
 import { WITHOUT_DRILL } from '../../project/drill-file/without-drill.ts';
-import { inOneLine } from '../../commands/init/drill-text.ts';
+import { inOneLine } from '../../operations/init/drill-text.ts';
 import { formatRoughly } from '../../support/size.ts';
 
 /** Of one backup, the largest first. The page of each run has the others. */

@@ -1,6 +1,6 @@
 // swarm-drill init --example: a drill that runs without a production backup.
 import { relative } from 'node:path';
-import { writeExample } from '../../commands/init/example/write-example.ts';
+import { writeExample } from '../../operations/init/example/write-example.ts';
 import { usage } from '../../support/errors.ts';
 import { asReachedHere, FILES, projectFile } from '../../support/project.ts';
 

@@ -2,12 +2,12 @@
 import { join, relative } from 'node:path';
 import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
 import { shareStores } from '../../pipeline/locate/find-stored.ts';
-import type { Todo } from '../../commands/init/drill-text.ts';
-import type { InitOptions } from '../../commands/init/init.ts';
-import type { InitialisedProject } from '../../commands/init/initialised.ts';
-import { initMachine, type MachineOptions } from '../../commands/init/machine/init-machine.ts';
-import { adviseOnDraft } from '../../commands/init/manifest-advice.ts';
-import { findSource } from '../../commands/init/source.ts';
+import type { Todo } from '../../operations/init/drill-text.ts';
+import type { InitOptions } from '../../operations/init/init.ts';
+import type { InitialisedProject } from '../../operations/init/initialised.ts';
+import { initMachine, type MachineOptions } from '../../operations/init/machine/init-machine.ts';
+import { adviseOnDraft } from '../../operations/init/manifest-advice.ts';
+import { findSource } from '../../operations/init/source.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';

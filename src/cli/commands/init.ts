@@ -2,7 +2,7 @@
 import { join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import type { Problem } from '../../project/compose/facts.ts';
-import { initDrill, type InitOptions } from '../../commands/init/init.ts';
+import { initDrill, type InitOptions } from '../../operations/init/init.ts';
 import { findNotIgnored } from '../../support/git-ignore.ts';
 import { asReachedHere, FILES } from '../../support/project.ts';
 import { redactOption } from './options.ts';
@@ -13,9 +13,9 @@ import { initExample } from './init-example.ts';
 import { initFromBackup } from './init-machine.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
 import { checkWritten, ONLY_FOUND, printManifestAdvice } from './init-check.ts';
-import { countLinesOfDrill } from '../../commands/init/of-drill.ts';
+import { countLinesOfDrill } from '../../operations/init/of-drill.ts';
 import { findAsk } from '../../terminal/ask.ts';
-import { adviseOnDraft } from '../../commands/init/manifest-advice.ts';
+import { adviseOnDraft } from '../../operations/init/manifest-advice.ts';
 import { DEFAULT_ADVICE } from '../../pipeline/locate/manifests/advice.ts';
 import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
 

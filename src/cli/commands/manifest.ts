@@ -1,8 +1,8 @@
 // swarm-drill manifest: records what production holds, before its backup. A failure must not keep that backup from running.
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { STANDARD_OUTPUT } from '../../commands/manifest/output.ts';
-import { lowerPriority } from '../../commands/manifest/priority.ts';
-import { recordManifest, type RecordOptions } from '../../commands/manifest/record.ts';
+import { STANDARD_OUTPUT } from '../../operations/manifest/output.ts';
+import { lowerPriority } from '../../operations/manifest/priority.ts';
+import { recordManifest, type RecordOptions } from '../../operations/manifest/record.ts';
 import { minutes, type Seconds } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import { audienceOf } from '../../terminal/audience.ts';

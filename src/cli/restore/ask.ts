@@ -1,5 +1,5 @@
 // The question before a real restore.
-import type { Plan } from '../../commands/restore/plan/plan.ts';
+import type { Plan } from '../../operations/restore/plan/plan.ts';
 import { usage } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
 import { askForYes } from '../../terminal/confirm.ts';

@@ -154,7 +154,7 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
 /** A drill of a stored backup is declared when its compose files are read: it is what its module exports. */
 async function importDrill(file: string): Promise<void> {
   if (!/\.ts$/i.test(file)) {
-    const { requireFinished } = await import('../../commands/init/unfinished.ts');
+    const { requireFinished } = await import('../../operations/init/unfinished.ts');
     await requireFinished(file);
     const { loadDrillFile } = await import('../../drill-kinds/backup-drill.ts');
     await loadDrillFile(file);

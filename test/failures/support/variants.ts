@@ -3,7 +3,7 @@ import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { writeExample } from '../../../src/commands/init/example/write-example.ts';
+import { writeExample } from '../../../src/operations/init/example/write-example.ts';
 import type { Verdict } from '../../../src/drill/verdict/verdict.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { drillAll, projectsDirectory, type Run } from '../../backup-jobs/real/support/drill.ts';

@@ -9,7 +9,7 @@ import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import { parseCounts } from '../../../src/pipeline/verify/trends/counts-file.ts';
 import type { ServiceFacts, StackFacts } from '../../../src/project/compose/facts.ts';
-import { countLines } from '../../../src/commands/init/count-lines.ts';
+import { countLines } from '../../../src/operations/init/count-lines.ts';
 import type { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { textsOf } from '../../../src/project/compose/raw.ts';

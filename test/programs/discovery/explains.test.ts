@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { initDrill } from '../../../src/commands/init/init.ts';
+import { initDrill } from '../../../src/operations/init/init.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { needs } from '../../support/needs.ts';
 import { MAIN } from '../../support/program.ts';

@@ -3,7 +3,7 @@ import { readFile, symlink, truncate } from 'node:fs/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { initDrill } from '../../../src/commands/init/init.ts';
+import { initDrill } from '../../../src/operations/init/init.ts';
 import { findArguments } from '../../../src/pipeline/restore/runbook/arguments.ts';
 import { findNeedOfRunning } from '../../../src/pipeline/restore/runbook/service-states.ts';
 import { openStore } from '../../../src/sources/open.ts';

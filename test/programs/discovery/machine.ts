@@ -6,8 +6,8 @@ import { onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { loadDrillFile, readOf } from '../../../src/drill-kinds/backup-drill.ts';
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
-import type { Ask } from '../../../src/commands/init/choices.ts';
-import { initMachine } from '../../../src/commands/init/machine/init-machine.ts';
+import type { Ask } from '../../../src/operations/init/choices.ts';
+import { initMachine } from '../../../src/operations/init/machine/init-machine.ts';
 import { itemsOf } from '../../support/accounting.ts';
 
 export const STACKS = 'opt/stacks';

@@ -4,7 +4,7 @@ import { symlink } from 'node:fs/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { Question } from '../../../src/commands/init/choices.ts';
+import type { Question } from '../../../src/operations/init/choices.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { needs } from '../../support/needs.ts';
 import { app, machineWith, postgres, STACKS, VOLUMES } from './machine.ts';

@@ -3,8 +3,8 @@ import { mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { shellReader } from '../../../src/commands/manifest/files/shell-reader.ts';
-import { localShell } from '../../../src/commands/manifest/files/shell.ts';
+import { shellReader } from '../../../src/operations/manifest/files/shell-reader.ts';
+import { localShell } from '../../../src/operations/manifest/files/shell.ts';
 import { needs } from '../../support/needs.ts';
 
 const TIME = 1_700_000_000;

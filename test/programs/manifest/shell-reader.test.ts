@@ -6,8 +6,8 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { FileEntry } from '../../../src/pipeline/verify/production/manifest/format.ts';
-import { shellReader } from '../../../src/commands/manifest/files/shell-reader.ts';
-import { localShell, type Shell } from '../../../src/commands/manifest/files/shell.ts';
+import { shellReader } from '../../../src/operations/manifest/files/shell-reader.ts';
+import { localShell, type Shell } from '../../../src/operations/manifest/files/shell.ts';
 import { needs } from '../../support/needs.ts';
 
 describe.for(['GNU', 'BusyBox'])('with %s', needs('busybox'), (programs) => {

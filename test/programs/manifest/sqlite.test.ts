@@ -15,8 +15,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { recordSqlite } from '../../../src/commands/manifest/databases/sqlite.ts';
-import type { MountFiles } from '../../../src/commands/manifest/live.ts';
+import { recordSqlite } from '../../../src/operations/manifest/databases/sqlite.ts';
+import type { MountFiles } from '../../../src/operations/manifest/live.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { needs } from '../../support/needs.ts';
 

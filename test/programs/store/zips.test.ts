@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openPackedDump } from '../../../src/databases/common/dump-in-tar.ts';
-import { initDrill } from '../../../src/commands/init/init.ts';
+import { initDrill } from '../../../src/operations/init/init.ts';
 import { unpackCommand } from '../../../src/pipeline/restore/unpack.ts';
 import { openDecrypted } from '../../../src/sources/archives/decrypt.ts';
 import type { StoreSource } from '../../../src/sources/kinds.ts';

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { RestoreEntry } from '../../../src/project/drill-file/definition.ts';
 import { findTargets } from '../../../src/project/drill-file/targets.ts';
-import { proposeDrill } from '../../../src/commands/init/propose.ts';
+import { proposeDrill } from '../../../src/operations/init/propose.ts';
 import { readStarting } from '../../../src/databases/starting.ts';
 import { lookInto } from '../../../src/pipeline/locate/search/look-into.ts';
 import { readFiles } from '../project/compose/files.ts';

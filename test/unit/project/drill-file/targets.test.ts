@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readStack } from '../../../../src/project/compose/read-stack.ts';
 import { BackupDrill } from '../../../../src/project/drill-file/definition.ts';
-import { proposeDrill } from '../../../../src/commands/init/propose.ts';
+import { proposeDrill } from '../../../../src/operations/init/propose.ts';
 import { addedVolumes, findTargets, withFullPaths } from '../../../../src/project/drill-file/targets.ts';
 
 const from = { directory: '/backup' };

@@ -9,11 +9,11 @@ import { describe, expect, test } from 'vitest';
 import { findData } from '../../../../../src/project/mounts/data.ts';
 import type { ServiceFacts, StackFacts } from '../../../../../src/project/compose/facts.ts';
 import { readDump } from '../../../../../src/pipeline/locate/search/read-dump.ts';
-import { findMissingEntries } from '../../../../../src/commands/init/project-entries.ts';
-import { proposeRestore } from '../../../../../src/commands/init/restore-entries.ts';
+import { findMissingEntries } from '../../../../../src/operations/init/project-entries.ts';
+import { proposeRestore } from '../../../../../src/operations/init/restore-entries.ts';
 import { lookInto } from '../../../../../src/pipeline/locate/search/look-into.ts';
 import { readFiles, withFiles } from '../../../project/compose/files.ts';
-import { Choices } from '../../../../../src/commands/init/choices.ts';
+import { Choices } from '../../../../../src/operations/init/choices.ts';
 import { needs } from '../../../../support/needs.ts';
 
 const DUMP = '--\n-- PostgreSQL database dump\n--\nCOPY public.orders (id) FROM stdin;\n1\n\\.\n';

@@ -1,7 +1,7 @@
 // Where a runbook fetches its backup: how addresses are read, and which of the lab's servers they lead to.
 import { expect, test } from 'vitest';
 import { parseAddress } from '../../../../../src/project/drill-file/address.ts';
-import { findFetched, findPackages } from '../../../../../src/commands/init/fetched.ts';
+import { findFetched, findPackages } from '../../../../../src/operations/init/fetched.ts';
 import { findRunbookTargets } from '../../../../../src/pipeline/restore/runbook/runbook-targets.ts';
 import { planRoutes } from '../../../../../src/pipeline/restore/runbook/servers/reach.ts';
 import { choosePoints } from '../../../../../src/sources/copy.ts';

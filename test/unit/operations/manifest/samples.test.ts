@@ -1,13 +1,13 @@
 // Which files a manifest opens, and which it leaves out.
 import { expect, test } from 'vitest';
-import { hashableIn } from '../../../../src/commands/manifest/files/hashable.ts';
-import type { LiveContainer } from '../../../../src/commands/manifest/live.ts';
+import { hashableIn } from '../../../../src/operations/manifest/files/hashable.ts';
+import type { LiveContainer } from '../../../../src/operations/manifest/live.ts';
 import {
   hashSample,
   type Sample,
   sqliteCandidates,
-} from '../../../../src/commands/manifest/files/samples.ts';
-import { outputMatcher } from '../../../../src/commands/manifest/output.ts';
+} from '../../../../src/operations/manifest/files/samples.ts';
+import { outputMatcher } from '../../../../src/operations/manifest/output.ts';
 import { isSecretFile } from '../../../../src/pipeline/verify/production/manifest/secret-files.ts';
 
 function pick(sample: Sample, files: number, bytes: number): string[] {

@@ -1,8 +1,8 @@
 // What `init` proposes for stacks that make their own backups.
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { guessStackName } from '../../../../src/commands/init/init.ts';
-import { proposeDrill } from '../../../../src/commands/init/propose.ts';
+import { guessStackName } from '../../../../src/operations/init/init.ts';
+import { proposeDrill } from '../../../../src/operations/init/propose.ts';
 import { readFiles } from '../../project/compose/files.ts';
 
 const DB = { image: 'mariadb:11', volumes: ['db:/var/lib/mysql'] };

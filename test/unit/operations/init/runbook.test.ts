@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { initDrill } from '../../../../src/commands/init/init.ts';
-import { readScript } from '../../../../src/commands/init/read-script.ts';
+import { initDrill } from '../../../../src/operations/init/init.ts';
+import { readScript } from '../../../../src/operations/init/read-script.ts';
 import { BackupDrill } from '../../../../src/project/drill-file/definition.ts';
 import { parseYaml } from '../../../../src/support/yaml.ts';
 

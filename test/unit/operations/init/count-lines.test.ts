@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseCounts } from '../../../../src/pipeline/verify/trends/counts-file.ts';
 import type { ServiceFacts, StackFacts } from '../../../../src/project/compose/facts.ts';
-import { countLines } from '../../../../src/commands/init/count-lines.ts';
+import { countLines } from '../../../../src/operations/init/count-lines.ts';
 
 const db = { name: 'db', fullName: 'shop_db', database: 'postgres', environment: {} } as ServiceFacts;
 const stack = { name: 'shop', files: [], services: [db], volumes: [] } as Partial<StackFacts> as StackFacts;

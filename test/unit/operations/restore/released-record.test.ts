@@ -1,8 +1,8 @@
 // The records of restores that released versions left on a machine.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { RestoreRecord } from '../../../../src/commands/restore/machine/record.ts';
-import { migrateRecord } from '../../../../src/commands/restore/machine/released-record.ts';
+import { RestoreRecord } from '../../../../src/operations/restore/machine/record.ts';
+import { migrateRecord } from '../../../../src/operations/restore/machine/released-record.ts';
 import { released, releasedRecord } from '../../../support/released.ts';
 
 test.for(['filling', 'filling-after-set-aside', 'starting'])(
