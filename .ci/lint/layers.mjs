@@ -117,13 +117,23 @@ const LIBRARY = {
   },
   'drill-kinds/real-restore.ts': { may: [...BELOW_STEPS, ...STEPS] },
 };
-const ALL = Object.keys(LIBRARY);
+/** It knows what earlier releases stored. Every layer but those that it imports may open files through it. */
+const STORED = 'formats';
+const BELOW_STORED = ['support', 'model'];
+const ALL = [...Object.keys(LIBRARY), STORED];
 /** The files of the public API, directly in `src/`. */
 const API = '.';
 
 /** @type {Record<string, Layer>} */
 const LAYERS = {
-  ...LIBRARY,
+  ...Object.fromEntries(
+    Object.entries(LIBRARY).map(([name, layer]) => [
+      name,
+      BELOW_STORED.includes(name) ? layer : { ...layer, may: [...layer.may, STORED] },
+    ]),
+  ),
+  // It returns today's types, wherever they are defined.
+  [STORED]: { may: BELOW_STORED, types: ALL },
   loader: { may: [] },
   build: { may: ['support', 'loader'] },
   [API]: { may: ALL },
