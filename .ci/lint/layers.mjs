@@ -14,12 +14,16 @@ const TOOLS = [...BASICS, 'lab/containers', 'lab/vault', 'databases', 'sources',
 const PROJECT = ['project/compose', 'project/mounts', 'project/drill-file'];
 const LOCATE = ['', '/origins', '/backed-up', '/accounting'].map((folder) => `pipeline/locate${folder}`);
 
-/** The steps that work on a user's project, and the kinds of drill. Each may import those before it. */
+/** The steps that work on a user's project. Each may import those before it. */
 const STEPS = [
   ...LOCATE,
   'pipeline/deploy',
   'pipeline/locate/copies',
+  'pipeline/scripts',
   'pipeline/restore',
+  'pipeline/restore/runbook/servers',
+  'pipeline/backup/storage',
+  'pipeline/backup/job',
   'pipeline/restore/runbook',
   'pipeline/verify/expect',
   'pipeline/verify/application',
@@ -29,14 +33,12 @@ const STEPS = [
   'pipeline/verify/baseline/job',
   'pipeline/deploy/app',
   'pipeline/seed',
-  'pipeline/backup/storage',
-  'pipeline/backup/job',
-  'drill-kinds/stored-backup',
-  'drill-kinds/scenario',
-  'drill-kinds/backup-job',
-  'drill-kinds',
+  'pipeline/plan',
+  'pipeline/restore/restorer',
 ];
 const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST, FORMATS];
+const BELOW_KINDS = [...BELOW_STEPS, ...STEPS];
+const KINDS = ['stored-backup', 'backup-job', 'scenario'].map((kind) => `drill-kinds/${kind}`);
 const BELOW_RECORDS = ['support', 'model', 'drill', REPORT];
 
 /**
@@ -74,14 +76,12 @@ const LIBRARY = {
   [FORMATS]: { may: [...BASICS, 'lab/containers'] },
   [REPORT]: { may: ['support', 'model', 'drill'] },
   ...inOrder(STEPS, BELOW_STEPS),
-  'drill-kinds/backup-job': {
-    may: [
-      ...BELOW_STEPS,
-      ...STEPS.slice(0, STEPS.indexOf('drill-kinds/backup-job')),
-      'pipeline/destroy',
-      'pipeline/restore/recoveries',
-    ],
-  },
+
+  // No kind of drill imports another. What two of them share belongs in `pipeline/`.
+  'drill-kinds/stored-backup': { may: BELOW_KINDS },
+  'drill-kinds/backup-job': { may: [...BELOW_KINDS, 'pipeline/destroy', 'pipeline/restore/recoveries'] },
+  'drill-kinds/scenario': { may: BELOW_KINDS },
+  'drill-kinds': { may: [...BELOW_KINDS, ...KINDS] },
 
   [EVIDENCE_FORMAT]: { may: [...BELOW_RECORDS, TRENDS] },
   'records/history': { may: [...BELOW_RECORDS, EVIDENCE_FORMAT] },
@@ -115,7 +115,7 @@ const LIBRARY = {
       'records/history',
     ],
   },
-  'drill-kinds/real-restore.ts': { may: [...BELOW_STEPS, ...STEPS] },
+  'drill-kinds/real-restore.ts': { may: [...BELOW_KINDS, 'drill-kinds/stored-backup'] },
 };
 /** It knows what earlier releases stored. Every layer but those that it imports may open files through it. */
 const STORED = 'formats';

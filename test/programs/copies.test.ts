@@ -8,7 +8,7 @@ import { stringify } from 'yaml';
 import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { filesSurvive } from '../../src/pipeline/verify/checks/files-survive.ts';
-import type { FoundBackup } from '../../src/drill-kinds/stored-backup/restorer.ts';
+import type { FoundBackup } from '../../src/pipeline/restore/restorer/restorer.ts';
 import { needs } from '../support/needs.ts';
 import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';

@@ -13,7 +13,7 @@ import type { ToolOptions } from '../../src/lab/tool-container.ts';
 import type { Session } from '../../src/pipeline/deploy/session.ts';
 import { BackupDrill, TEXT_FIELDS } from '../../src/project/drill-file/definition.ts';
 import { toQuestion } from '../../src/pipeline/verify/expect/questions.ts';
-import { findMachineNeeds } from '../../src/drill-kinds/stored-backup/machine-needs.ts';
+import { findMachineNeeds } from '../../src/pipeline/plan/machine-needs.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { parseYaml } from '../../src/support/yaml.ts';
 import { Shop } from '../own-backup/support/shop.ts';

@@ -13,7 +13,7 @@ import {
   planStorage,
   type StoragePlan,
 } from '../../src/pipeline/backup/storage/plan-storage.ts';
-import { sourcesOf } from '../../src/drill-kinds/stored-backup/machine-needs.ts';
+import { sourcesOf } from '../../src/pipeline/plan/machine-needs.ts';
 import { readSourceEnvironment } from '../../src/sources/collected.ts';
 import type { StoreSource } from '../../src/sources/kinds.ts';
 import { openStore } from '../../src/sources/open.ts';

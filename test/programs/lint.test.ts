@@ -10,6 +10,10 @@ const GOOD = {
   'src/lab/high.ts': "import { low } from '../support/low.ts';\nexport const high = await low();",
   'src/model/typed.ts': "import type { Low } from '../support/low.ts';\nexport type Typed = Low[];",
   'src/databases/postgres/name.ts': "export const name = 'postgres';",
+  'src/pipeline/plan/shared.ts': 'export const shared = 1;',
+  'src/drill-kinds/stored-backup/own.ts':
+    "export { shared } from '../../pipeline/plan/shared.ts';\nexport type Own = number;",
+  'src/drill-kinds/backup-job/own.ts': "export { shared } from '../../pipeline/plan/shared.ts';",
 };
 
 const PLANTED = {
@@ -24,6 +28,9 @@ const PLANTED = {
   'src/support/upward.ts': ['layers', "export { high } from '../lab/high.ts';"],
   'src/support/upward-later.ts': ['layers', "export const later = await import('../lab/high.ts');"],
   'src/model/value.ts': ['layers', "export { low } from '../support/low.ts';"],
+  'src/drill-kinds/backup-job/sideways.ts': ['layers', "export type { Own } from '../stored-backup/own.ts';"],
+  'src/drill-kinds/scenario/sideways.ts': ['layers', "export { shared } from '../stored-backup/own.ts';"],
+  'src/drill-kinds/stored-backup/sideways.ts': ['layers', "export { shared } from '../backup-job/own.ts';"],
   'src/lab/floating.ts': ['no-floating-promises', "import { low } from '../support/low.ts';\nlow();"],
   'src/lab/library.ts': ['guarded-libraries', "export { execa } from 'execa';"],
   'src/lab/database.ts': ['no-database-name', "export const name = 'postgres';"],

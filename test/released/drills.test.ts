@@ -7,7 +7,7 @@ import { findCompose } from '../../src/lab/compose-program.ts';
 import { projectsWithoutDrill } from '../support/accounting.ts';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { BackupDrill } from '../../src/project/drill-file/definition.ts';
-import { scopeOf } from '../../src/drill-kinds/stored-backup/scope.ts';
+import { scopeOf } from '../../src/pipeline/plan/scope.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
 import { needs } from '../support/needs.ts';
 

@@ -9,7 +9,7 @@ import { planRunbook } from '../../src/pipeline/restore/runbook/plan.ts';
 import { readEnd, settingsOf } from '../../src/pipeline/restore/runbook/run.ts';
 import { ROOT } from './program.ts';
 
-const OWN = join(ROOT, 'src/pipeline/restore/runbook');
+const OWN = join(ROOT, 'src/pipeline/scripts');
 
 type Fields = Partial<Parameters<typeof parseRunbook>[0]>;
 

@@ -7,7 +7,7 @@ import { UNFILLED } from '../../project/drill-file/placeholders.ts';
 import { formatFinding } from './doctor.ts';
 import { checkDrill, describeMistake } from './validate.ts';
 import type { ManifestAdvice } from '../../model/production.ts';
-import type { FoundBackup } from '../../drill-kinds/stored-backup/restorer.ts';
+import type { FoundBackup } from '../../pipeline/restore/restorer/restorer.ts';
 import { findRoom } from '../../drill-kinds/stored-backup/room.ts';
 import { previewChoice } from '../../lab/find-source.ts';
 import { once } from '../../support/once.ts';

@@ -8,7 +8,7 @@ import { copiesOf, isFromBackup, type StoredKind } from '../../project/drill-fil
 import { findPath } from '../../project/mounts/lookup.ts';
 import { usage } from '../../support/errors.ts';
 import { suggestNames } from '../../support/nearest-name.ts';
-import type { ReadDrill } from '../stored-backup/read-drill.ts';
+import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 
 /** Restore targets that share a volume or a server. They are lost and restored together. */
 export interface TargetGroup {

@@ -7,7 +7,7 @@ import { isInParts, type Target } from '../../project/drill-file/targets.ts';
 import { jobServicesOf } from '../../project/drill-file/job-fields.ts';
 import { findService, usersOf } from '../../project/mounts/lookup.ts';
 import { isWithin, type ProjectPath } from '../../project/mounts/project.ts';
-import { readDrill, type ReadDrill } from '../stored-backup/read-drill.ts';
+import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import { findMounted } from '../../pipeline/deploy/mounted.ts';
 import { planJob, type PlannedJob } from '../../pipeline/backup/job/run-job.ts';
 import { planSeed, type Seed } from '../../pipeline/seed/seed.ts';

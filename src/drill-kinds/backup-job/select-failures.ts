@@ -11,7 +11,7 @@ import {
 import { findService } from '../../project/mounts/lookup.ts';
 import { usage } from '../../support/errors.ts';
 import { nearestName } from '../../support/nearest-name.ts';
-import { objectivesOf } from '../stored-backup/conditions.ts';
+import { objectivesOf } from '../../pipeline/plan/conditions.ts';
 import { type Applicable, CASES, type FailureCase } from './applicable.ts';
 import { accident } from './failures/accident.ts';
 import type { Failure } from './failures/failure.ts';

@@ -32,7 +32,7 @@ import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { disposableTargets } from '../../pipeline/verify/baseline/stack/data-mounts.ts';
 import type { ProjectPath } from '../../project/mounts/project.ts';
 import { restoreData, startOthers } from '../../pipeline/restore/restore-stacks.ts';
-import { readBroughtAlong } from '../../pipeline/restore/runbook/brought-along.ts';
+import { readBroughtAlong } from '../../pipeline/scripts/brought-along.ts';
 import { followRunbook } from '../../pipeline/restore/runbook/follow-runbook.ts';
 import { findForeign } from '../../pipeline/restore/runbook/foreign.ts';
 import { stoppedError } from '../../pipeline/restore/runbook/judge.ts';

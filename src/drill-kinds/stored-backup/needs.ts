@@ -1,31 +1,21 @@
 // Checks what a drill of a stored backup needs, before anything starts: compose files, values, the store, the disk.
-import { basename, relative } from 'node:path';
 import type { CheckedNeed, Room } from '../../drill/conditions.ts';
 import type { NamedImage } from '../../lab/lab.ts';
-import { parseImageName } from '../../lab/named/name.ts';
 import { NEWEST_FILE } from '../../sources/wording.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { formatAge } from '../../support/clock.ts';
-import { count } from '../../support/count.ts';
-import { finding, hintOf, reasonOf, usage } from '../../support/errors.ts';
-import { runProgram } from '../../support/program/command.ts';
+import { finding } from '../../support/errors.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
-import { environmentIn } from '../../project/compose/docker-environment.ts';
-import type { StackFacts } from '../../project/compose/facts.ts';
 import { describeExternalValues } from '../../pipeline/deploy/externals.ts';
-import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
-import { hasNoApplication, type Session, type Stacks } from '../../pipeline/deploy/session.ts';
-import { type BackupDrill, namesStacks } from '../../project/drill-file/definition.ts';
-import { addedVolumes, isFromBackup, type Target } from '../../project/drill-file/targets.ts';
-import { requireHeaders } from '../../pipeline/verify/expect/header-values.ts';
-import { toQuestion } from '../../pipeline/verify/expect/questions.ts';
+import { hasNoApplication, type Stacks } from '../../pipeline/deploy/session.ts';
+import type { BackupDrill } from '../../project/drill-file/definition.ts';
+import { isFromBackup, type Target } from '../../project/drill-file/targets.ts';
 import { findOrigins } from '../../pipeline/locate/origins/find-origins.ts';
 import { describeEntry, describeMissing } from '../../pipeline/locate/origins/missing-entries.ts';
-import { findNamed } from '../../project/mounts/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from '../../pipeline/restore/swarm/file.ts';
-import { requireAccepted } from './read-drill.ts';
-import type { FoundBackup } from './restorer.ts';
+import type { FoundBackup } from '../../pipeline/restore/restorer/restorer.ts';
+import { checkStacks } from '../../pipeline/plan/check-stacks.ts';
 import { checkRoom } from './room.ts';
 import { formatRoughly } from '../../support/size.ts';
 import { FETCHED, isFetched, observe } from '../../pipeline/locate/check-store.ts';
@@ -36,12 +26,10 @@ import { findUnused, type Unused } from '../../pipeline/locate/unused.ts';
 import { adviseOnUnused, describeUnused } from '../../pipeline/locate/wording/unused.ts';
 import { adviseOnEmpty } from '../../pipeline/locate/origins/wording.ts';
 import { findEmptyParts } from '../../pipeline/locate/origins/came-back-empty.ts';
-import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
 import { adviseOnCopies, describeCopy } from '../../pipeline/locate/copies/wording.ts';
 import { findCopies, isLost } from '../../pipeline/locate/copies/find-copies.ts';
 import { listNeededFiles } from '../../pipeline/locate/copies/needed-files.ts';
-import { sourcesOf } from './machine-needs.ts';
-import { findTestService } from '../../pipeline/verify/checks/own-tests.ts';
+import { sourcesOf } from '../../pipeline/plan/machine-needs.ts';
 import { checkCounts } from '../../pipeline/verify/checks/production-counts.ts';
 import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 import { checkManifests } from '../../pipeline/verify/production/check-manifests.ts';
@@ -119,33 +107,6 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   ];
 }
 
-/** Checks the compose files, and the names that the drill file takes from them. @throws as `checkNeeds` */
-export async function checkStacks(
-  request: Omit<Needs, 'options' | 'readExternals'>,
-  base: string,
-): Promise<CheckedNeed[]> {
-  const { drill, images, stacks, env } = request;
-  // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
-  if (!drill.runbook) requireAccepted(request);
-  requireNames(request);
-  await requireHeaders(drill.expect, base);
-  // Whether they can be had is checked by `validate`, or when the lab opens.
-  for (const { name, isOptional } of images) if (isOptional !== true) requireImageName(name, stacks);
-  // A runbook sets the variables itself.
-  if (drill.runbook) return [];
-  const unset = stacks.flatMap(({ variables }) => variables).filter(({ isSet }) => !isSet);
-  return [
-    ...(await Promise.all(stacks.map((stack) => checkStack(stack, env)))),
-    ...stacks.flatMap(checkBreaking),
-    ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
-      subject: `variable ${name}`,
-      state: 'missing' as const,
-      detail: `has no value: ${orchestratorOf(request).words.unsetVariable}`,
-      fix: 'Set the variable under `env:` in the drill file.',
-    })),
-  ];
-}
-
 const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
@@ -206,48 +167,6 @@ const SMALL_DUMP = 1000;
 const listedTops = (one: StoredTarget | undefined): Tops | undefined =>
   one?.item.kind === 'directory' && one.target.kind !== 'dump' ? topsOf(one.item.entries) : undefined;
 
-/** Has the Docker of this machine read the files, if there is one: its schema has more rules than ours. */
-async function checkStack(
-  { name, files, services, project, backedUp }: StackFacts,
-  env: Needs['env'],
-): Promise<CheckedNeed> {
-  // Compose has read it.
-  if (project) return { subject: `project ${name}`, state: 'ok', detail: count(services.length, 'service') };
-  const need = { subject: `stack ${name}`, detail: count(services.length, 'service') };
-  const argv = [
-    'stack',
-    'config',
-    ...files.flatMap((file) => ['--compose-file', (backedUp?.root ?? '') + file]),
-  ];
-  const refusal = await runProgram('docker', argv, { env: environmentIn(process.cwd(), env) }).then(
-    () => undefined,
-    reasonOf,
-  );
-  // Older versions and Podman have no such command.
-  if (
-    refusal === undefined ||
-    /no program|(?:unknown|unrecognized) (?:command|flag|shorthand)|not a docker command/.test(refusal)
-  )
-    return { ...need, state: 'ok' };
-  return {
-    ...need,
-    state: 'missing',
-    detail: refusal,
-    fix: 'Correct the compose file: some fields need a higher `version`.',
-  };
-}
-
-const checkBreaking = ({ name, problems }: StackFacts): CheckedNeed[] =>
-  problems
-    .filter(({ breaks = [] }) => breaks.length > 0)
-    .map(({ reason }) => ({
-      subject: `stack ${name}`,
-      state: 'unproven',
-      detail: reason,
-      fix: USE_COMPOSE,
-      isNotice: true,
-    }));
-
 /** Looks at the swarm file, then for what it does not have. */
 async function checkObjects({ drill, options, readExternals }: Needs): Promise<CheckedNeed[]> {
   const named = namedIn(drill);
@@ -265,62 +184,6 @@ async function checkObjects({ drill, options, readExternals }: Needs): Promise<C
     return describeExternalValues(values);
   });
   return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
-}
-
-/** @throws DrillError `usage`, with the variables that may be the cause */
-function requireImageName(name: string, stacks: readonly StackFacts[]): void {
-  try {
-    parseImageName(name);
-  } catch (error) {
-    const stack = stacks.find(({ services }) => services.some(({ image }) => image === name));
-    const service = stack?.services.find(({ image }) => image === name);
-    if (!stack || !service) throw error;
-    const { file, line } = service.position;
-    const unset = stack.variables
-      .filter(({ isSet, position }) => !isSet && position.file === file && position.line >= line)
-      .toSorted((a, b) => a.position.line - b.position.line);
-    const where = `${relative(process.cwd(), file)}, line ${unset[0]?.position.line ?? line}`;
-    if (!unset[0]) throw usage(`${where}: service ${service.name}: ${reasonOf(error)}`, hintOf(error) ?? '');
-    const lacksFile = stack.project && !stack.envFiles.some((one) => basename(one) === '.env');
-    throw usage(
-      `${where}: the image of ${service.name} is "${name}", because ${unset.map((one) => one.name).join(', ')} ${unset.length === 1 ? 'has' : 'have'} no value`,
-      `${lacksFile ? 'There is no .env beside the compose file. Add that file, or set' : 'Set'} each missing variable under \`env:\` in the drill file.`,
-    );
-  }
-}
-
-/** @throws DrillError `usage` for a name in `secrets`, `configs` or `expect` that no stack has */
-export function requireNames({
-  drill,
-  stacks,
-  leftOut,
-  targets,
-}: Pick<Needs, 'drill' | 'stacks' | 'leftOut' | 'targets'>): void {
-  for (const kind of ['secret', 'config'] as const) {
-    const externals = stacks.flatMap((stack) => stack[`${kind}s`]).filter(({ isExternal }) => isExternal);
-    // In the swarm, an external one has no other name.
-    const known = externals.map(({ fullName }) => ({ name: fullName, fullName }));
-    for (const name of Object.keys(drill[`${kind}s`] ?? {}))
-      findNamed(`external ${kind}`, name, known, `${kind}s.${name}`);
-  }
-  // The runbook decides what there is.
-  if (!namesStacks(drill)) return;
-  if (drill.tests) findTestService(drill.tests, { stacks, leftOut });
-  listAskedServices({ drill, stacks, leftOut, targets });
-}
-
-/** Returns the full names of the services that the expectations query. @throws DrillError `usage` for a name that no stack has */
-export function listAskedServices({
-  drill,
-  stacks,
-  leftOut,
-  targets,
-}: Pick<Needs, 'drill' | 'stacks' | 'leftOut' | 'targets'>): string[] {
-  // Only names are looked up: there is no swarm yet.
-  const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) } as unknown as Session;
-  return drill.expect.flatMap(
-    (one) => toQuestion(one, session, { backupAt: new Date() }).services[0]?.fullName ?? [],
-  );
 }
 
 /** @throws DrillError `too-old`, a finding */

@@ -15,9 +15,9 @@ import { countWhenReady } from '../../pipeline/restore/load/count-service.ts';
 import { databaseFileOf } from '../../pipeline/verify/application/stored.ts';
 import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { filesInVolume } from '../../pipeline/verify/production/database-files.ts';
-import type { ReadDrill } from './read-drill.ts';
-import { restoreBackup } from './restore-backup.ts';
-import type { FoundBackup, Restorer } from './restorer.ts';
+import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
+import { restoreBackup } from '../../pipeline/restore/restorer/restore-backup.ts';
+import type { FoundBackup, Restorer } from '../../pipeline/restore/restorer/restorer.ts';
 
 /** In seconds. */
 const COUNT_LIMIT = 600;

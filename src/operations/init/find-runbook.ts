@@ -7,13 +7,13 @@ import { isWithin } from '../../project/mounts/project.ts';
 import { OF_EACH_HOST } from '../../pipeline/restore/runbook/foreign.ts';
 import type { Runbook } from '../../pipeline/restore/runbook/read-runbook.ts';
 import { USUAL } from '../../project/compose/project/project-files.ts';
-import { findStartFolder, foldersUpTo } from '../../pipeline/restore/runbook/start-folder.ts';
+import { findStartFolder, foldersUpTo } from '../../pipeline/scripts/start-folder.ts';
 import type { Choice, Choices, Question } from './choices.ts';
 import { chooseCommands, type Chosen } from './page-entries.ts';
 import { isBackup, readScript, type ScriptFacts } from './read-script.ts';
-import { listCalls, OWN_FOLDER, OWN_SCRIPT } from '../../pipeline/restore/runbook/calls.ts';
+import { listCalls, OWN_FOLDER, OWN_SCRIPT } from '../../pipeline/scripts/calls.ts';
 import { withCalledScripts } from '../../pipeline/restore/runbook/called-scripts.ts';
-import { dockerCallsIn } from '../../pipeline/restore/runbook/docker-call.ts';
+import { dockerCallsIn } from '../../pipeline/scripts/docker-call.ts';
 
 export interface FoundRunbook extends Chosen {
   /** Absolute path. */

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { isCalledZip, isTar, plainNameOf } from '../../support/file-extensions.ts';
 import { isWithin } from '../../project/mounts/project.ts';
-import { type Call, listCalls, optionOf, OWN_FOLDER } from '../../pipeline/restore/runbook/calls.ts';
+import { type Call, listCalls, optionOf, OWN_FOLDER } from '../../pipeline/scripts/calls.ts';
 import {
   composeFilesOf,
   deploysStack,
@@ -10,7 +10,7 @@ import {
   dockerCallOf,
   dockerCallsIn,
   valuesOf,
-} from '../../pipeline/restore/runbook/docker-call.ts';
+} from '../../pipeline/scripts/docker-call.ts';
 import { findPrompts } from './prompts.ts';
 
 export interface ScriptFacts {

@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => rm(home, { recursive: true }));
 
 const watched = () => ({
-  BASH_ENV: join(ROOT, 'src/pipeline/restore/runbook/trace.sh'),
+  BASH_ENV: join(ROOT, 'src/pipeline/scripts/trace.sh'),
   DRILL_TRACE: join(home, 'trace'),
 });
 

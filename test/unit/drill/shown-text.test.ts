@@ -1,7 +1,7 @@
 // No text that somebody typed into an expectation is in the name of its check, or in a refusal of it.
 import { describe, expect, test } from 'vitest';
 import { findLess, listGone } from '../../../src/records/evidence/format/as-strict.ts';
-import { scopeOf } from '../../../src/drill-kinds/stored-backup/scope.ts';
+import { scopeOf } from '../../../src/pipeline/plan/scope.ts';
 import type { BackupDrill } from '../../../src/project/drill-file/definition.ts';
 import { chooseDigestKey } from '../../../src/support/keyed-digest.ts';
 import { sha256 } from '../../../src/support/sha256.ts';

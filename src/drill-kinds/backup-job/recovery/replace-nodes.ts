@@ -10,7 +10,7 @@ import { replaceLostNodes } from '../../../pipeline/restore/recoveries/replace-l
 import { minutes } from '../../../support/clock.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import { operatorCommand, step } from '../../../support/trace.ts';
-import { sessionOn } from '../../stored-backup/restore-backup.ts';
+import { sessionOn } from '../../../pipeline/restore/restorer/restore-backup.ts';
 import type { TakenBackup } from '../take-backup.ts';
 
 /** The services of the new nodes stay held back. */

@@ -20,7 +20,7 @@ import {
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { findAffected, findUntouched } from '../../../project/drill-file/affected-services.ts';
 import { step } from '../../../support/trace.ts';
-import { sessionOn } from '../../stored-backup/restore-backup.ts';
+import { sessionOn } from '../../../pipeline/restore/restorer/restore-backup.ts';
 import type { TargetGroup } from '../layout.ts';
 import type { TakenBackup } from '../take-backup.ts';
 import { deployAgain, existingDeployment, restoreCommand, startCommand } from './existing-deployment.ts';

@@ -7,7 +7,7 @@ import { usersOf } from '../../../project/mounts/lookup.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import type { BucketNote } from '../../restore/runbook/servers/bucket-notes.ts';
 import { reachServers } from '../../restore/runbook/servers/reach.ts';
-import { openServers } from '../../restore/runbook/servers/serve.ts';
+import { openServers } from '../../restore/runbook/servers/open-servers.ts';
 import type { ServerDirectory } from '../../restore/runbook/servers/server.ts';
 import { collectStore } from './collect.ts';
 import { onNode, onServer } from './directories.ts';

@@ -11,8 +11,14 @@ import { readComposeProject } from '../../../project/compose/project/read-projec
 import { placeholdersOf, readStack } from '../../../project/compose/read-stack.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { withCalledScripts } from './called-scripts.ts';
-import { type Call, listCalls, OWN_FOLDER } from './calls.ts';
-import { composeFilesOf, deploysStack, dockerCallOf, dockerCallsIn, valuesOf } from './docker-call.ts';
+import { type Call, listCalls, OWN_FOLDER } from '../../scripts/calls.ts';
+import {
+  composeFilesOf,
+  deploysStack,
+  dockerCallOf,
+  dockerCallsIn,
+  valuesOf,
+} from '../../scripts/docker-call.ts';
 
 type Values = Readonly<Record<string, string>>;
 

@@ -6,9 +6,15 @@ import { hostOf, parseAddress } from '../../../project/drill-file/address.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
-import { readBroughtAlong } from './brought-along.ts';
-import { type Call, listCalls, optionOf } from './calls.ts';
-import { composeFilesOf, deploysStack, dockerCallOf, dockerCallsIn, valuesOf } from './docker-call.ts';
+import { readBroughtAlong } from '../../scripts/brought-along.ts';
+import { type Call, listCalls, optionOf } from '../../scripts/calls.ts';
+import {
+  composeFilesOf,
+  deploysStack,
+  dockerCallOf,
+  dockerCallsIn,
+  valuesOf,
+} from '../../scripts/docker-call.ts';
 import { remotesOf } from './remote-call.ts';
 import type { PlannedRunbook } from './plan.ts';
 

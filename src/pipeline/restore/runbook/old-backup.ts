@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { readPaths } from '../../locate/search/dated-paths.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import type { BroughtAlong } from './brought-along.ts';
+import type { BroughtAlong } from '../../scripts/brought-along.ts';
 import type { PlannedRunbook } from './plan.ts';
 
 /** Returns where an entry puts the backup on the manager, if it does. */

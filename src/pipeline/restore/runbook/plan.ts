@@ -7,8 +7,10 @@ import { decodeText } from '../../../support/read-text.ts';
 import { systemReason } from '../../../support/system-error.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
+import { interpreterOf } from '../../scripts/interpreter.ts';
+import { findPlaced, listPlaced } from '../../scripts/placed.ts';
 import { readRunbook, type Runbook, isPage as isNamedAsPage } from './read-runbook.ts';
-import { findStartFolder, foldersUpTo } from './start-folder.ts';
+import { findStartFolder, foldersUpTo } from '../../scripts/start-folder.ts';
 
 export type RunbookFields = NonNullable<BackupDrill['runbook']>;
 
@@ -65,33 +67,4 @@ async function findFolder(
   const top = placed.find((source) => isWithin(own, source));
   const others = steps.length > 0 ? placed : [];
   return findStartFolder(script, top === undefined ? [own, ...others] : foldersUpTo(own, top));
-}
-
-/** Returns what runs a script, as the kernel reads its first line: a program, and all the rest as one argument. */
-export function interpreterOf(name: string, text: string): string[] {
-  const [, program, argument] = /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(text) ?? [];
-  if (program !== undefined) return argument ? [program, argument] : [program];
-  if (/^(?:GNU)?makefile$|\.mk$/i.test(name)) return ['make', '-f'];
-  return name.endsWith('.py') ? ['python3'] : ['bash'];
-}
-
-/** Returns where `place` puts a file of this machine. A script may look for other files beside itself. */
-export async function findPlaced(
-  file: string,
-  fields: Pick<RunbookFields, 'place'>,
-  base: string,
-): Promise<string | undefined> {
-  const real = await realpath(file);
-  const found = (await listPlaced(fields, base)).find(({ source }) => isWithin(real, source));
-  return found && posix.join(found.path, posix.relative(found.source, real));
-}
-
-/** Returns the files and folders of this machine in `place`, each with its path on the manager. */
-async function listPlaced({ place }: Pick<RunbookFields, 'place'>, base: string) {
-  const all = Object.entries(place).map(async ([path, from]) => {
-    if (typeof from !== 'string') return [];
-    const source = await realpath(resolvePath(base, from)).catch(() => undefined);
-    return source === undefined ? [] : [{ path, source }];
-  });
-  return (await Promise.all(all)).flat();
 }

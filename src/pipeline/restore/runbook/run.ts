@@ -6,7 +6,7 @@ import { labFailure } from '../../../support/errors.ts';
 import { currentSignal } from '../../../support/trace.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Session } from '../../deploy/session.ts';
-import { type ManagerContainer, OWN, withManagerContainer } from './manager-container.ts';
+import { type ManagerContainer, OWN, withManagerContainer } from '../../scripts/manager-container.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { type Limits, Progress } from './progress.ts';
 import type { Reach } from '../../deploy/reach.ts';

@@ -11,7 +11,7 @@ import { isOfSwarm, listOwn } from '../../deploy/containers.ts';
 import { emptyMount } from '../../deploy/empty-mount.ts';
 import { copyFiles } from '../../deploy/host-files.ts';
 import type { Session } from '../../deploy/session.ts';
-import type { BroughtAlong } from './brought-along.ts';
+import type { BroughtAlong } from '../../scripts/brought-along.ts';
 
 /**
  * The services keep their settings, secrets and networks. The runbook itself is not followed again: a careful one stops where the backup is

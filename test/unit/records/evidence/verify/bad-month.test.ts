@@ -15,7 +15,7 @@ import { renderVerification } from '../../../../../src/records/evidence/verify/p
 import { verifyEvidence } from '../../../../../src/records/evidence/verify/verify.ts';
 import { recordRemoval } from '../../../../../src/records/nights/overview/retention.ts';
 import { BackupDrill, type BackupDrillInput } from '../../../../../src/project/drill-file/definition.ts';
-import { scopeOf } from '../../../../../src/drill-kinds/stored-backup/scope.ts';
+import { scopeOf } from '../../../../../src/pipeline/plan/scope.ts';
 import { sha256 } from '../../../../../src/support/sha256.ts';
 import { countBackup, nightOf, shopNight, unstartedNight } from '../../../../support/evidence/shop-nights.ts';
 import { atTime, SampleReports, type SampleRun } from '../../../../support/evidence/signed-run.ts';

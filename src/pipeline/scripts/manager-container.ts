@@ -1,14 +1,14 @@
 // The container in which a runbook or backup script runs as root: it has the manager's network, host name, directories and Docker.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { managerWith } from '../../../lab/image/recipes.ts';
-import { TOOL_LABEL } from '../../../lab/labels.ts';
-import { createTool, removeTool, uploadFiles } from '../../../lab/tool-container.ts';
-import type { Node } from '../../../lab/swarm/node/node.ts';
-import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED, NOT_PRIVILEGED } from '../../deploy/devices.ts';
-import type { Reach } from '../../deploy/reach.ts';
-import type { Session } from '../../deploy/session.ts';
-import { isWithin } from '../../../project/mounts/project.ts';
+import { managerWith } from '../../lab/image/recipes.ts';
+import { TOOL_LABEL } from '../../lab/labels.ts';
+import { createTool, removeTool, uploadFiles } from '../../lab/tool-container.ts';
+import type { Node } from '../../lab/swarm/node/node.ts';
+import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED, NOT_PRIVILEGED } from '../deploy/devices.ts';
+import type { Reach } from '../deploy/reach.ts';
+import type { Session } from '../deploy/session.ts';
+import { isWithin } from '../../project/mounts/project.ts';
 
 export interface ManagerContainer {
   /** Starts the script, with or without a terminal. */

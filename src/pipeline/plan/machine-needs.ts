@@ -6,7 +6,7 @@ import { findStoreNeeds } from '../../sources/needs.ts';
 import { storeKindOf, type StoreSource } from '../../sources/kinds.ts';
 import { resolvePath } from '../../sources/tool.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
-import { headersOf } from '../../pipeline/verify/expect/header-values.ts';
+import { headersOf } from '../verify/expect/header-values.ts';
 import { findRepository, readClone } from '../../project/mounts/clone.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import type { BackupDrill, Source } from '../../project/drill-file/definition.ts';

@@ -1,38 +1,25 @@
 // Who brings the data back: swarm-drill itself, or the user's own runbook. What differs between these two kinds of drills is here.
-import type { CheckedNeed } from '../../drill/conditions.ts';
-import { effectiveRto, recoveryLimit } from '../../drill/rto.ts';
-import type { ProofRow } from '../../model/disaster.ts';
-import type { StackFacts } from '../../project/compose/facts.ts';
-import type { Session } from '../../pipeline/deploy/session.ts';
-import type { ReadDrill } from './read-drill.ts';
-import {
-  type FoundInStores,
-  proveLost,
-  restoreData,
-  startOthers,
-} from '../../pipeline/restore/restore-stacks.ts';
-import type { RestoredData } from '../../pipeline/restore/restored-data.ts';
-import { withoutKnown } from '../../pipeline/restore/swarm/swarm-contents.ts';
-import type { SwarmFile } from '../../pipeline/restore/swarm/file.ts';
-import { dissolve } from '../../pipeline/restore/swarm/restore-swarm.ts';
-import { checkRunbook, findForeign } from '../../pipeline/restore/runbook/foreign.ts';
-import {
-  type BroughtAlong,
-  readBroughtAlong,
-  storesOf,
-} from '../../pipeline/restore/runbook/brought-along.ts';
-import type { PlannedRunbook } from '../../pipeline/restore/runbook/plan.ts';
-import {
-  type FollowedRunbook,
-  followRunbook,
-  proveNothingRuns,
-} from '../../pipeline/restore/runbook/follow-runbook.ts';
-import { onlyNamed } from '../../pipeline/restore/runbook/runbook-targets.ts';
-import { serveBackups, type Served } from '../../pipeline/restore/runbook/servers/serve.ts';
-import type { OnArtifact } from '../../pipeline/locate/find-stored.ts';
-import { checkTyped } from '../../pipeline/restore/runbook/check-typed.ts';
-import { commandToStart } from '../../pipeline/restore/runbook/start-services.ts';
-import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
+import type { CheckedNeed } from '../../../drill/conditions.ts';
+import { effectiveRto, recoveryLimit } from '../../../drill/rto.ts';
+import type { ProofRow } from '../../../model/disaster.ts';
+import type { StackFacts } from '../../../project/compose/facts.ts';
+import type { Session } from '../../deploy/session.ts';
+import type { ReadDrill } from '../../plan/read-drill.ts';
+import { type FoundInStores, proveLost, restoreData, startOthers } from '../restore-stacks.ts';
+import type { RestoredData } from '../restored-data.ts';
+import { withoutKnown } from '../swarm/swarm-contents.ts';
+import type { SwarmFile } from '../swarm/file.ts';
+import { dissolve } from '../swarm/restore-swarm.ts';
+import { checkRunbook, findForeign } from '../runbook/foreign.ts';
+import { type BroughtAlong, readBroughtAlong, storesOf } from '../../scripts/brought-along.ts';
+import type { PlannedRunbook } from '../runbook/plan.ts';
+import { type FollowedRunbook, followRunbook, proveNothingRuns } from '../runbook/follow-runbook.ts';
+import { onlyNamed } from '../runbook/runbook-targets.ts';
+import { serveBackups, type Served } from '../runbook/serve-backups.ts';
+import type { OnArtifact } from '../../locate/find-stored.ts';
+import { checkTyped } from '../runbook/check-typed.ts';
+import { commandToStart } from '../runbook/start-services.ts';
+import type { FoundManifests } from '../../locate/find-manifests.ts';
 
 export interface FoundBackup extends FoundInStores {
   /** What people bring to the manager before they follow the runbook: nothing without one. */

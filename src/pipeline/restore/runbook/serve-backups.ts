@@ -1,23 +1,19 @@
 // Stands in for the stores that a runbook fetches the backup from. They are there before the recovery begins, as those of production are.
-import { countFiles } from '../../../verify/trends/count-files.ts';
-import type { ArtifactFact } from '../../../../model/artifact.ts';
-import { choosePoints, withCopy } from '../../../../sources/copy.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
-import { step } from '../../../../support/trace.ts';
-import type { Session } from '../../../deploy/session.ts';
-import type { Address } from '../../../../project/drill-file/address.ts';
-import type { FilesTarget } from '../../../../project/drill-file/targets.ts';
-import { putFiles } from '../../bring-files.ts';
-import type { Arrived } from '../../files.ts';
-import type { FoundInStores } from '../../restore-stacks.ts';
-import type { RestoredData, RestoredEntry } from '../../restored-data.ts';
-import { artifactOf, type StoredTarget, withRecord } from '../../../locate/find-stored.ts';
-import type { BucketNote } from './bucket-notes.ts';
-import { openBuckets } from './buckets.ts';
-import { NO_SERVERS, type Reach } from '../../../deploy/reach.ts';
-import { reachServers } from './reach.ts';
-import type { Files, ServerDirectory } from './server.ts';
-import { openSshHost } from './ssh-host.ts';
+import { countFiles } from '../../verify/trends/count-files.ts';
+import type { ArtifactFact } from '../../../model/artifact.ts';
+import { choosePoints, withCopy } from '../../../sources/copy.ts';
+import { step } from '../../../support/trace.ts';
+import type { Session } from '../../deploy/session.ts';
+import type { FilesTarget } from '../../../project/drill-file/targets.ts';
+import { putFiles } from '../bring-files.ts';
+import type { Arrived } from '../files.ts';
+import type { FoundInStores } from '../restore-stacks.ts';
+import type { RestoredData, RestoredEntry } from '../restored-data.ts';
+import { artifactOf, type StoredTarget, withRecord } from '../../locate/find-stored.ts';
+import { openServers } from './servers/open-servers.ts';
+import { NO_SERVERS, type Reach } from '../../deploy/reach.ts';
+import { reachServers } from './servers/reach.ts';
+import type { Files } from './servers/server.ts';
 
 export interface Served extends RestoredData {
   readonly reach: Reach;
@@ -77,40 +73,4 @@ export async function serveBackups(session: Session, { stored, at }: FoundInStor
     entries.set(target.name, { ...arrived, kind: 'files' });
   }
   return { entries, artifacts, differences, reach: await reachServers(session.swarm, servers) };
-}
-
-/** Starts a server for each ssh host, and one for all buckets. */
-export async function openServers({ swarm }: Session, addresses: readonly Address[]) {
-  const behindSsh = [
-    ...groupBy(
-      addresses.filter((one) => one.kind === 'ssh'),
-      ({ host }) => host,
-    ),
-  ];
-  const inBuckets = addresses.filter((one) => one.kind === 'bucket');
-  const opened = await Promise.all(
-    behindSsh.map(async ([host, own], index) => {
-      const server = await step(`start a server for ${host}`, () =>
-        openSshHost(swarm, `ssh-${index + 1}`, own),
-      );
-      return [host, server] as const;
-    }),
-  );
-  const hosts = new Map(opened);
-  const buckets =
-    inBuckets[0] && (await step('start a server for the buckets', () => openBuckets(swarm, inBuckets)));
-  return {
-    servers: [...hosts.values(), ...(buckets ? [buckets] : [])],
-    readNotes: async (): Promise<BucketNote[]> => (await buckets?.readNotes()) ?? [],
-    /** Undefined for a path of the manager. */
-    directoryOf: (address: Address): ServerDirectory | undefined => {
-      if (address.kind === 'ssh') return hosts.get(address.host)?.directoryOf(address);
-      return address.kind === 'bucket' ? buckets?.directoryOf(address) : undefined;
-    },
-    /** Undefined for a path of the manager. */
-    put: (address: Address, files: Files): Promise<Arrived> | undefined => {
-      if (address.kind === 'ssh') return hosts.get(address.host)?.put(address, files);
-      return address.kind === 'bucket' ? buckets?.put(address, files) : undefined;
-    },
-  };
 }

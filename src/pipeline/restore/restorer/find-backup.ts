@@ -1,20 +1,20 @@
 // What a drill finds before any node starts: the newest backup, what else the restore needs, and what nothing brings back.
-import { partsFile } from '../../pipeline/verify/trends/parts/memory.ts';
-import { toDrillFile } from '../../drill/file-name.ts';
-import type { StoredBackup } from '../../drill/stored-plan.ts';
-import { readExternalValues, type ReadValue } from '../../pipeline/deploy/externals.ts';
-import { requireHeaders } from '../../pipeline/verify/expect/header-values.ts';
-import { canProve, findOrigins, type Origins } from '../../pipeline/locate/origins/find-origins.ts';
-import { requireEntries } from '../../pipeline/locate/origins/missing-entries.ts';
-import type { ReadDrill } from './read-drill.ts';
-import { findSwarmFile, type SwarmFile } from '../../pipeline/restore/swarm/file.ts';
+import { partsFile } from '../../verify/trends/parts/memory.ts';
+import { toDrillFile } from '../../../drill/file-name.ts';
+import type { StoredBackup } from '../../../drill/stored-plan.ts';
+import { readExternalValues, type ReadValue } from '../../deploy/externals.ts';
+import { requireHeaders } from '../../verify/expect/header-values.ts';
+import { canProve, findOrigins, type Origins } from '../../locate/origins/find-origins.ts';
+import { requireEntries } from '../../locate/origins/missing-entries.ts';
+import type { ReadDrill } from '../../plan/read-drill.ts';
+import { findSwarmFile, type SwarmFile } from '../swarm/file.ts';
 import type { FoundBackup, Restorer } from './restorer.ts';
-import { intoFolder } from '../../pipeline/restore/runbook/runbook-targets.ts';
-import { type FindOptions, findStored, storesOf } from '../../pipeline/locate/find-stored.ts';
-import { findUnused } from '../../pipeline/locate/unused.ts';
-import { findCopies } from '../../pipeline/locate/copies/find-copies.ts';
-import { listNeededFiles } from '../../pipeline/locate/copies/needed-files.ts';
-import { requireContainedLinks } from '../../pipeline/locate/restored-links.ts';
+import { intoFolder } from '../runbook/runbook-targets.ts';
+import { type FindOptions, findStored, storesOf } from '../../locate/find-stored.ts';
+import { findUnused } from '../../locate/unused.ts';
+import { findCopies } from '../../locate/copies/find-copies.ts';
+import { listNeededFiles } from '../../locate/copies/needed-files.ts';
+import { requireContainedLinks } from '../../locate/restored-links.ts';
 
 /** Returns how to look into the stores of the drill, which by default are opened anew. */
 export const findOptionsOf = (

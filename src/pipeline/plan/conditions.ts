@@ -3,7 +3,7 @@ import type { Conditions } from '../../drill/conditions.ts';
 import { DEFAULT_TAGS, type Tag } from '../../drill/tags.ts';
 import { managerWith } from '../../lab/image/recipes.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
-import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import { orchestratorOf } from '../deploy/orchestrator.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { helpersOf } from '../../project/drill-file/targets.ts';
 import type { ReadDrill } from './read-drill.ts';

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { AsyncDisposableStack } from '../../../../../src/support/backports/backports.ts';
-import { TOOL_LABEL } from '../../../../../src/lab/labels.ts';
-import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED } from '../../../../../src/pipeline/deploy/devices.ts';
-import { ROOT } from '../../../../support/program.ts';
+import { AsyncDisposableStack } from '../../../../src/support/backports/backports.ts';
+import { TOOL_LABEL } from '../../../../src/lab/labels.ts';
+import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED } from '../../../../src/pipeline/deploy/devices.ts';
+import { ROOT } from '../../../support/program.ts';
 
 const SETTINGS = {
   hasIpvs: false,
@@ -28,7 +28,7 @@ const SETTINGS = {
 };
 const PROGRAM = `
 import json, sys, threading
-sys.path.insert(0, ${JSON.stringify(join(ROOT, 'src/pipeline/restore/runbook'))})
+sys.path.insert(0, ${JSON.stringify(join(ROOT, 'src/pipeline/scripts'))})
 sys.dont_write_bytecode = True
 import engine
 engine.serve(sys.argv[1], sys.argv[2], json.loads(sys.argv[3]), lambda service, what: print(f"{service}: {what}", flush=True))

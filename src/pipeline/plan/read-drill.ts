@@ -3,26 +3,25 @@ import { dirname } from 'node:path';
 import type { NamedImage } from '../../lab/lab.ts';
 import { knowNames } from '../../support/redaction/names.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
-import { imagesOf, readStacks, type Stacks } from '../../pipeline/deploy/session.ts';
-import { type BackupDrill, isDumpAlone, namesStacks } from '../../project/drill-file/definition.ts';
+import { imagesOf, readStacks, type Stacks } from '../deploy/session.ts';
+import { type BackupDrill, namesStacks } from '../../project/drill-file/definition.ts';
 import { pathsIn } from '../../project/drill-file/known-paths.ts';
 import { requirePartsFit } from '../../project/drill-file/may-be-in-parts.ts';
 import { findTargets, type Target, withFullPaths } from '../../project/drill-file/targets.ts';
 import { withOneVolume } from '../../project/mounts/data.ts';
 import { isUnknownName } from '../../project/mounts/lookup.ts';
-import { readBroughtStacks } from '../../pipeline/restore/runbook/brought-stacks.ts';
-import { planRunbook, type PlannedRunbook } from '../../pipeline/restore/runbook/plan.ts';
-import { findRunbookTargets } from '../../pipeline/restore/runbook/runbook-targets.ts';
+import { readBroughtStacks } from '../restore/runbook/brought-stacks.ts';
+import { planRunbook, type PlannedRunbook } from '../restore/runbook/plan.ts';
+import { findRunbookTargets } from '../restore/runbook/runbook-targets.ts';
 import { DrillError, hintOf, reworded, usage } from '../../support/errors.ts';
 import { count } from '../../support/count.ts';
-import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import { orchestratorOf } from '../deploy/orchestrator.ts';
 import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
 import { withAskedImages } from '../../project/drill-file/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
-import { requireAllowed } from '../../pipeline/locate/backed-up/allowed.ts';
+import { requireAllowed } from '../locate/backed-up/allowed.ts';
 import { askedBackup, isAskedImage } from '../../sources/asked.ts';
-import { type FindOptions, storesOf } from '../../pipeline/locate/find-stored.ts';
-import { withServers } from './dump-alone.ts';
+import { type FindOptions, storesOf } from '../locate/find-stored.ts';
 
 export interface ReadDrill extends Stacks {
   /** Absolute path of the drill file. */
@@ -37,19 +36,26 @@ export interface ReadDrill extends Stacks {
   readonly images: readonly NamedImage[];
 }
 
+interface ReadOptions {
+  /** Opens the backup sources that have compose files. */
+  readonly open?: FindOptions['open'] | undefined;
+  /** Returns the drill with a generated stack, if it has no compose files of its own. */
+  readonly generateStack?:
+    ((written: BackupDrill, store: Pick<FindOptions, 'base' | 'open'>) => Promise<BackupDrill>) | undefined;
+}
+
 /** @throws DrillError `usage` for a file that can't be read, and for a name that no stack has */
 export async function readDrill(
   file: string,
   written: BackupDrill,
-  open: FindOptions['open'] = storesOf(dirname(file)),
+  { open = storesOf(dirname(file)), generateStack }: ReadOptions = {},
 ): Promise<ReadDrill> {
   knowNames(pathsIn(written));
   const base = dirname(file);
-  const isAlone = isDumpAlone(written);
-  const fields = isAlone ? await withServers(written, { base, open }) : written;
+  const fields = (await generateStack?.(written, { base, open })) ?? written;
   const read = await readStacks(fields, base, askedBackup(), open);
   const stacks = withAskedImages(
-    read.stacks.map((one) => withOneVolume(isAlone ? { ...one, isGenerated: true } : one)),
+    read.stacks.map((one) => withOneVolume(generateStack ? { ...one, isGenerated: true } : one)),
   );
   const drill = withFullPaths(fields, stacks);
   requireAllowed(stacks, drill, read.leftOut);

@@ -4,15 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { readStack } from '../../../../../src/project/compose/read-stack.ts';
-import { readBroughtAlong, storesOf } from '../../../../../src/pipeline/restore/runbook/brought-along.ts';
-import { readBroughtStacks } from '../../../../../src/pipeline/restore/runbook/brought-stacks.ts';
-import { planRunbook, type RunbookFields } from '../../../../../src/pipeline/restore/runbook/plan.ts';
-import {
-  findRunbookTargets,
-  intoFolder,
-} from '../../../../../src/pipeline/restore/runbook/runbook-targets.ts';
-import type { StoredTarget } from '../../../../../src/pipeline/locate/find-stored.ts';
+import { readStack } from '../../../../src/project/compose/read-stack.ts';
+import { readBroughtAlong, storesOf } from '../../../../src/pipeline/scripts/brought-along.ts';
+import { readBroughtStacks } from '../../../../src/pipeline/restore/runbook/brought-stacks.ts';
+import { planRunbook, type RunbookFields } from '../../../../src/pipeline/restore/runbook/plan.ts';
+import { findRunbookTargets, intoFolder } from '../../../../src/pipeline/restore/runbook/runbook-targets.ts';
+import type { StoredTarget } from '../../../../src/pipeline/locate/find-stored.ts';
 
 let home: string;
 beforeEach(async () => {

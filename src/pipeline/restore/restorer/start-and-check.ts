@@ -1,18 +1,18 @@
 // The end of `swarm-drill restore`: starts the services, and runs the checks of a drill that only read.
-import { observeOwn, runCheck } from '../../drill/run-check.ts';
-import type { CheckResult } from '../../model/check.ts';
-import { monotonic, type Seconds } from '../../support/clock.ts';
-import { step } from '../../support/trace.ts';
-import { type Filled, newRestored } from '../../pipeline/verify/checks/restored.ts';
-import { selectChecks } from '../../pipeline/verify/checks/select.ts';
-import { copiesOf } from '../../project/drill-file/targets.ts';
-import { askAll } from '../../pipeline/verify/expect/ask.ts';
-import { patienceWithData } from '../../pipeline/verify/expect/ask-restored.ts';
-import type { Question } from '../../pipeline/verify/expect/question.ts';
-import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
-import type { ReadDrill } from './read-drill.ts';
-import { startOthers } from '../../pipeline/restore/restore-stacks.ts';
-import { findManifests } from '../../pipeline/locate/find-manifests.ts';
+import { observeOwn, runCheck } from '../../../drill/run-check.ts';
+import type { CheckResult } from '../../../model/check.ts';
+import { monotonic, type Seconds } from '../../../support/clock.ts';
+import { step } from '../../../support/trace.ts';
+import { type Filled, newRestored } from '../../verify/checks/restored.ts';
+import { selectChecks } from '../../verify/checks/select.ts';
+import { copiesOf } from '../../../project/drill-file/targets.ts';
+import { askAll } from '../../verify/expect/ask.ts';
+import { patienceWithData } from '../../verify/expect/ask-restored.ts';
+import type { Question } from '../../verify/expect/question.ts';
+import { questionsOf } from '../../verify/expect/questions-of-drill.ts';
+import type { ReadDrill } from '../../plan/read-drill.ts';
+import { startOthers } from '../restore-stacks.ts';
+import { findManifests } from '../../locate/find-manifests.ts';
 
 interface Options {
   /** How long the services may take to start. */

@@ -1,8 +1,8 @@
 // Where people stand when they follow a runbook: `scripts/restore.sh` and the commands of a page are mostly typed at the top of their project.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { USUAL } from '../../../project/compose/project/project-files.ts';
-import { isWithin } from '../../../project/mounts/project.ts';
+import { USUAL } from '../../project/compose/project/project-files.ts';
+import { isWithin } from '../../project/mounts/project.ts';
 import { listCalls } from './calls.ts';
 import { dockerCallsIn } from './docker-call.ts';
 

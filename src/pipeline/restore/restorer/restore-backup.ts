@@ -1,19 +1,19 @@
 // Restores the backup that was found on an empty swarm, and says what the checks have to know of it.
-import type { ProofRow } from '../../model/disaster.ts';
-import { monotonic } from '../../support/clock.ts';
-import type { Swarm } from '../../lab/swarm/swarm.ts';
-import type { Session } from '../../pipeline/deploy/session.ts';
-import { addedVolumes, copiesOf } from '../../project/drill-file/targets.ts';
-import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
-import { type ReadDrill } from './read-drill.ts';
-import { restoreSwarm } from '../../pipeline/restore/swarm/restore-swarm.ts';
+import type { ProofRow } from '../../../model/disaster.ts';
+import { monotonic } from '../../../support/clock.ts';
+import type { Swarm } from '../../../lab/swarm/swarm.ts';
+import type { Session } from '../../deploy/session.ts';
+import { addedVolumes, copiesOf } from '../../../project/drill-file/targets.ts';
+import { questionsOf } from '../../verify/expect/questions-of-drill.ts';
+import { type ReadDrill } from '../../plan/read-drill.ts';
+import { restoreSwarm } from '../swarm/restore-swarm.ts';
 import type { FoundBackup, RestoreHooks, Restorer } from './restorer.ts';
-import { seeStarted } from '../../pipeline/restore/runbook/started.ts';
-import { newRestored, type RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
-import { namesStacks } from '../../project/drill-file/definition.ts';
-import { putFoldersOnDisk } from '../../pipeline/deploy/database-folders.ts';
-import { describeGone } from '../../lab/named/missing.ts';
-import { parseImageName } from '../../lab/named/name.ts';
+import { seeStarted } from '../runbook/started.ts';
+import { newRestored, type RestoredStacks } from '../../verify/checks/restored.ts';
+import { namesStacks } from '../../../project/drill-file/definition.ts';
+import { putFoldersOnDisk } from '../../deploy/database-folders.ts';
+import { describeGone } from '../../../lab/named/missing.ts';
+import { parseImageName } from '../../../lab/named/name.ts';
 
 interface OnEmptySwarm {
   readonly swarm: Swarm;

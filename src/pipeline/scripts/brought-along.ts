@@ -1,18 +1,18 @@
-// What a person brings to the new manager before following the runbook: files and folders of this machine, and values.
+// What the field `place` copies to the manager before a runbook or backup script runs: local files and folders, and values.
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { STORE_KINDS } from '../../../sources/kinds.ts';
-import { resolvePath } from '../../../sources/tool.ts';
-import { usage } from '../../../support/errors.ts';
-import { systemReason } from '../../../support/system-error.ts';
-import { isWithin, readProject } from '../../../project/mounts/project.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
-import { readValue } from '../../deploy/externals.ts';
-import { type HostFile, listFiles } from '../../deploy/host-files.ts';
-import type { BackupDrill } from '../../../project/drill-file/definition.ts';
-import type { RunbookFields } from './plan.ts';
-import { collectedOf } from '../../../sources/collected.ts';
-import { fieldPath } from '../../../support/field-path.ts';
+import { STORE_KINDS } from '../../sources/kinds.ts';
+import { resolvePath } from '../../sources/tool.ts';
+import { usage } from '../../support/errors.ts';
+import { systemReason } from '../../support/system-error.ts';
+import { isWithin, readProject } from '../../project/mounts/project.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import { readValue } from '../deploy/externals.ts';
+import { type HostFile, listFiles } from '../deploy/host-files.ts';
+import type { BackupDrill } from '../../project/drill-file/definition.ts';
+import type { PlaceField } from './placed.ts';
+import { collectedOf } from '../../sources/collected.ts';
+import { fieldPath } from '../../support/field-path.ts';
 
 export interface BroughtAlong {
   readonly files: readonly HostFile[];
@@ -24,7 +24,7 @@ export interface BroughtAlong {
 
 /** @param options.base directory of the drill file @param options.stores see `storesOf` @throws DrillError `usage` for what is not there */
 export async function readBroughtAlong(
-  { place }: Pick<RunbookFields, 'place'>,
+  { place }: PlaceField,
   {
     base,
     stacks,

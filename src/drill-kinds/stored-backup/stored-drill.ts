@@ -1,0 +1,220 @@
+// The drill of a stored backup, as a plan for the runner: its phases in order, and the file that implements each.
+import { dirname } from 'node:path';
+import { declare } from '../../drill/drill.ts';
+import type { BackupPlan } from '../../drill/stored-plan.ts';
+import type { Drill } from '../../drill/plan.ts';
+import { STORED_BACKUP } from '../../drill/failure-class.ts';
+import { DrillError } from '../../support/errors.ts';
+import { reportFact } from '../../support/trace.ts';
+import { type BackupDrill, isDumpAlone } from '../../project/drill-file/definition.ts';
+import { askRestored } from '../../pipeline/verify/expect/ask-restored.ts';
+import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
+import {
+  findBackup,
+  findOptionsOf,
+  listBackups,
+  readExternals,
+} from '../../pipeline/restore/restorer/find-backup.ts';
+import { findMachineNeeds } from '../../pipeline/plan/machine-needs.ts';
+import { withServers } from './dump-alone.ts';
+import { checkNeeds } from './needs.ts';
+import { leastSpace } from './room.ts';
+import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
+import { prepareSwarm, restoreBackup } from '../../pipeline/restore/restorer/restore-backup.ts';
+import { type FoundBackup, restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
+import { recordMigration, restoreForUpgrade } from './upgrade.ts';
+import { listReplaced } from '../../project/drill-file/other-images.ts';
+import { monotonic } from '../../support/clock.ts';
+import { scopeOf } from '../../pipeline/plan/scope.ts';
+import { coverageOfStack } from '../../pipeline/verify/checks/coverage.ts';
+import { recordNewestRecords } from '../../pipeline/verify/checks/newest-records.ts';
+import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
+import { areServicesUp } from '../../pipeline/verify/checks/services-up.ts';
+import { selectChecks } from '../../pipeline/verify/checks/select.ts';
+import { describeConditions, objectivesOf } from '../../pipeline/plan/conditions.ts';
+import { isInParts } from '../../project/drill-file/targets.ts';
+import { checkNumbers } from '../../project/drill-file/unclear-numbers.ts';
+import { checkUnfilledLines } from '../../project/drill-file/placeholders.ts';
+import { sourcesOf, storesOf } from '../../pipeline/locate/find-stored.ts';
+import { findManifests } from '../../pipeline/locate/find-manifests.ts';
+import { reportProduction } from '../../pipeline/verify/production/report-production.ts';
+import { hasNoApplication } from '../../pipeline/deploy/session.ts';
+
+/** @throws DrillError `usage` */
+export async function declareStoredDrill(file: string, written: BackupDrill): Promise<Drill> {
+  // The first check goes on with the stores from which the compose files were read. Then their listings can go.
+  const opened = [storesOf(dirname(file))];
+  const generateStack = isDumpAlone(written) ? withServers : undefined;
+  const read = await readDrill(file, written, { open: opened[0], generateStack }).catch((error: unknown) => {
+    if (error instanceof DrillError && error.blame === 'finding') return error;
+    throw error;
+  });
+  if (read instanceof DrillError) return declareLost(file, written, read);
+  const { drill, base } = read;
+  const restorer = restorerOf(read);
+  const runner = isDumpAlone(written) ? 'dump' : 'yaml';
+  const upgrade = listReplaced(read.stacks);
+  const isUpgrade = upgrade.length > 0;
+  let upAt: number | undefined;
+  const plan: BackupPlan<FoundBackup, RestoredStacks> = {
+    kind: 'stored-backup',
+    ...describeConditions(read),
+    ...describePlan(read, isUpgrade),
+    ...(isUpgrade && { upgrade }),
+    scope: scopeOf(written),
+
+    // Before any node starts.
+    ofMachine: () => findMachineNeeds(written, base, read.stacks),
+    check: async (onFound, room) => [
+      ...(await checkNeeds({
+        ...read,
+        options: findOptionsOf(read, opened.pop()),
+        readExternals: (swarm) => readExternals(read, restorer, swarm),
+        onFound,
+        room,
+      })),
+      ...(await restorer.check()),
+      ...(await checkNumbers(file, drill)),
+      ...(await checkUnfilledLines(file)),
+    ],
+    listBackups: ({ at }) => listBackups(read, at),
+    async find(context) {
+      const found = await findBackup(read, restorer, context);
+      for (const source of sourcesOf(found.stored)) reportFact({ event: 'source', ...source });
+      for (const { target, item } of found.stored)
+        reportFact({ event: 'saved', of: target.name, savedAt: item.changedAt.toISOString() });
+      const history = { drillFile: file, reports: context.reports };
+      return {
+        ...found,
+        ordinaryRuns: context.ordinaryRuns,
+        manifestSearch: findManifests(found.stored, {
+          setting: drill.manifest,
+          at: found.at,
+          history,
+          isSwarm: drill.stack !== undefined,
+        }),
+      };
+    },
+
+    leastSpace: ({ found }) => leastSpace(found.stored, read),
+
+    // On an empty swarm.
+    prepare: (empty) => prepareSwarm(read, restorer, empty),
+    restore: (empty) => (isUpgrade ? restoreForUpgrade : restoreBackup)(read, restorer, empty),
+    differences: ({ restored }) => restored.data.differences,
+    expecting: ({ restored }) => ({
+      ...restored,
+      drill,
+      questions: questionsOf(read, restored.asked, restored.found.stored),
+      answers: [],
+      servers: new Map(),
+    }),
+    async answers({ restored, reports }) {
+      const { session, questions, answers, startedAt, runbook, found } = restored;
+      // A query must not see the data before the application has migrated it.
+      if (isUpgrade && (runner === 'dump' || (await areServicesUp(restored, { drillFile: file, reports }))))
+        upAt = monotonic();
+      // The servers have answered when their rows were counted.
+      if (questions.length === 0 && runner === 'dump') return { answered: true };
+      // A manifest may prove the data without an expectation. The recovery then ends when the services run.
+      if (questions.length === 0 && found.manifests?.usable[0])
+        return { answered: await areServicesUp(restored, { drillFile: file, reports }) };
+      const isByRunbook = runbook !== undefined;
+      answers.push(...(await askRestored(session, questions, { rto: drill.rto, startedAt, isByRunbook })));
+      return { answered: answers.length > 0 && answers.every(({ reply }) => reply.holds) };
+    },
+
+    verify: ({ restored, reports, ...age }) =>
+      selectChecks(restored, { runner, stages: ['arrival', 'data'], drillFile: file, reports, ...age }),
+    async recordFacts({ restored }) {
+      const { asked, found } = restored;
+      if (found.manifests) await reportProduction(asked, found.manifests);
+      await recordNewestRecords(restored);
+      if (isUpgrade) await recordMigration(restored, upAt);
+    },
+    controls: ({ restored, reports, spare }) =>
+      selectChecks(restored, { runner, stages: ['controls'], drillFile: file, reports, spare }),
+    coverage: ({ restored, results }) => coverageOfStack(restored, results),
+  };
+  const title = isUpgrade
+    ? `rehearsal of an upgrade to ${upgrade.map(({ to }) => to).join(' and ')}`
+    : (drill.title ?? titleOf(read));
+  const declared = declare(title, file, plan);
+  readOfDrills.set(declared, read);
+  return declared;
+}
+
+/** A backup that lacks the compose files is a result, as is one that lacks a dump. */
+function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
+  const isAlone = isDumpAlone(written);
+  const fail = (): never => {
+    throw lost;
+  };
+  const plan: BackupPlan = {
+    kind: 'stored-backup',
+    failure: STORED_BACKUP,
+    topology: { managers: 1, workers: 0 },
+    objectives: objectivesOf(written),
+    ...(written.tags && { tags: written.tags }),
+    ...(written.formerly !== undefined && { formerly: written.formerly }),
+    ...(isAlone && { hasNoApplication: true }),
+    scope: scopeOf(written),
+    ofMachine: () => findMachineNeeds(written, dirname(file)),
+    check: async () => [
+      {
+        subject: isAlone ? 'restore' : 'compose files',
+        state: 'missing',
+        detail: lost.message,
+        fix: lost.hint,
+      },
+    ],
+    listBackups: async () => [],
+    find: () => Promise.reject(lost),
+    // The drill ends with `find`.
+    prepare: fail,
+    restore: fail,
+    expecting: fail,
+    differences: fail,
+    answers: fail,
+    verify: fail,
+    controls: fail,
+    coverage: fail,
+  };
+  const title =
+    written.title ?? (isAlone ? 'restore of a dump' : 'does the last backup have the compose files?');
+  const declared = declare(title, file, plan);
+  readOfDrills.set(declared, lost);
+  return declared;
+}
+
+const readOfDrills = new WeakMap<Drill, ReadDrill | DrillError>();
+
+/** Returns the fields and files of a drill of a stored backup; undefined for any other drill. @throws DrillError if the backup lacks them */
+export function readOf(drill: Drill): ReadDrill | undefined {
+  const read = readOfDrills.get(drill);
+  if (read instanceof DrillError) throw read;
+  return read;
+}
+
+/** Returns what is known of the drill without looking into a store. */
+const describePlan = ({ runbook, stacks, targets }: ReadDrill, isUpgrade: boolean) => ({
+  failure: STORED_BACKUP,
+  ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
+  ...(hasNoApplication({ stacks })
+    ? { hasNoApplication: true as const, hasFilesInBackup: true as const }
+    : !runbook && !isUpgrade && stacks.length > 0 && { isRestorable: true as const }),
+  ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
+});
+
+function titleOf({ stacks, runbook }: ReadDrill): string {
+  if (hasNoApplication({ stacks })) {
+    const images = stacks.flatMap(({ services }) =>
+      services.flatMap((one) => (one.database ? one.image : [])),
+    );
+    return `restore of a dump${images.length === 0 ? '' : ` into ${[...new Set(images)].join(', ')}`}`;
+  }
+  const names = stacks.map(({ name }) => name).join(', ');
+  return runbook
+    ? `restore of ${names || 'everything'} with ${runbook.name}`
+    : `restore of ${names} from its backup`;
+}
