@@ -25,7 +25,7 @@ export default drill('expired certificates: a backup from before they ended is r
   async backup({ swarm, vault, seeded: { pad, authority } }) {
     // Copied while the engine runs, which has the valid certificate in memory and would not start with the other one.
     const aged = await disasters.expireCertificates(swarm, 'manager-1', { authority });
-    const state = await vault.keep(methods.swarmState({ hot: true }), swarm);
+    const state = await vault.keep(methods.swarmState(), swarm);
     await aged.undo();
     return { state, files: await vault.keep(methods.volumeArchive(), await pad.volume()) };
   },

@@ -40,7 +40,6 @@ export const {
   step,
   STORAGE_ASPECTS,
   operatorCommand,
-  typed,
   valkeyImage,
   waitUntil,
   withServicesStopped,

@@ -8,8 +8,6 @@ export { runProgram } from './support/program/command.ts';
 export { retryAsWritten as retryWhile, waitAsWritten as waitUntil } from './support/poll.ts';
 export { scaled } from './support/timeout-scale.ts';
 export { currentSignal, operatorCommand, step } from './support/trace.ts';
-/** The earlier name of `operatorCommand`. */
-export { operatorCommand as typed } from './support/trace.ts';
 export { orAborted } from './support/abort.ts';
 
 /** Compose files may need what only newer CLIs know. */

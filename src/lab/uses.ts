@@ -80,10 +80,8 @@ export function findUnused(
   const entries = [...groupBy(volumes, subjectOf)].map(([subject, parts]) => {
     const [kind, name] = subject.split(/ (.*)/s);
     const days = parts.flatMap(({ Labels }) => Labels?.[DAY_LABEL] ?? []);
-    // Earlier releases wrote down no use of their templates.
-    const known = days.length > 0 ? days : parts.map(({ CreatedAt = '' }) => CreatedAt.slice(0, 10));
     return {
-      used: Math.max(...known.map((day) => Date.parse(day) || 0)),
+      used: Math.max(0, ...days.map((day) => Date.parse(day) || 0)),
       image: kind === 'image' ? name : undefined,
       // A template before its marker: without the marker, it would look unfinished while something uses it.
       volumes: parts.map(({ Name }) => Name).sort((one, other) => one.length - other.length),

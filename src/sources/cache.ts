@@ -49,15 +49,13 @@ export function endStoreCache(): void {
   }
 }
 
-/** Removes what killed runs left, and what earlier versions kept from night to night. @returns how many caches */
+/** Removes what killed runs left. @returns how many caches */
 export async function sweepStoreCaches(): Promise<number> {
-  const old = ['restic', 'borg'].map((name) => join(cacheDirectory(), name));
-  const ofRuns = (await readdir(allCaches()).catch(() => [])).map((name) => join(allCaches(), name));
   let removed = 0;
-  for (const path of [...old, ...ofRuns]) {
+  for (const owner of await readdir(allCaches()).catch(() => [])) {
+    const path = join(allCaches(), owner);
     const found = await stat(path).catch(() => undefined);
-    const owner = path.slice(allCaches().length + 1);
-    if (!found || (ofRuns.includes(path) && !ownerIsGone(owner, found.mtimeMs))) continue;
+    if (!found || !ownerIsGone(owner, found.mtimeMs)) continue;
     await rm(path, { recursive: true, force: true });
     removed++;
   }

@@ -14,7 +14,7 @@ trap '' HUP INT QUIT TERM PIPE ALRM USR1 USR2 TSTP TTIN TTOU
 export LC_ALL=C
 IFS= read -r folder || exit 64
 name=\${folder##*/}
-case $name in *[!0-9A-Za-z.-]*) exit 64 ;; swarm-drill-?* | tmp.??????????) ;; *) exit 64 ;; esac
+case $name in *[!0-9A-Za-z.-]*) exit 64 ;; swarm-drill-?*) ;; *) exit 64 ;; esac
 case $folder in /*) ;; *) exit 64 ;; esac
 users() { printf '%s\\n' "$folder" | grep -lsF -f - /proc/[0-9]*/cmdline; }
 remove() {
@@ -42,16 +42,12 @@ exec >/dev/null 2>&1
 while IFS= read -r _; do :; done
 remove`;
 
-/** A folder of `mktemp -d`. */
-export const MADE_BY_MKTEMP = /^tmp\.[A-Za-z0-9]{10}$/;
-
 /**
  * Starts a shell in a session of its own, which neither Ctrl-C nor the end of a drill's process group reaches.
- * @throws Error unless the last part of the path is a name that only this program or `mktemp` gives
+ * @throws Error unless the last part of the path is a name that only this program gives
  */
 function startShell(script: string, path: string) {
-  const isTemporary = ownerIn(basename(path)) !== undefined || MADE_BY_MKTEMP.test(basename(path));
-  if (path !== resolve(path) || path.includes('\n') || !isTemporary)
+  if (path !== resolve(path) || path.includes('\n') || ownerIn(basename(path)) === undefined)
     throw new Error(`${path}: not a temporary folder`);
   const shell = spawn('sh', ['-c', script], {
     cwd: '/',

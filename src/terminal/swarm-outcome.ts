@@ -32,8 +32,6 @@ function renderMade({ file, bytes, sha256, manifest, recovered, ...made }: MadeB
       file,
       bytes,
       sha256,
-      // Always 0, and kept for programs: a backup used to stop the engine.
-      stoppedSeconds: 0,
       raftIndex: manifest.raftIndex,
       ...manifestSummary(manifest),
       warnings,
@@ -49,8 +47,7 @@ const renderForecast = ({ unfinished }: BackupForecast): CommandOutcome => ({
       ? []
       : [`  an interrupted ${unfinished} on this manager would be rolled back first`]),
   ],
-  // The lists of what stops are always empty, and kept for programs: a backup used to stop the engine.
-  json: { dryRun: true, containers: [], services: [], warnings: [], unfinished: unfinished ?? null },
+  json: { dryRun: true, unfinished: unfinished ?? null },
 });
 
 export function renderRestore({ manifest, recovered, previous, ...result }: RestoreResult): CommandOutcome {

@@ -1,21 +1,18 @@
-// What scripts call since a released version is still there: its commands, with their arguments and flags.
+// The commands of 0.4.0 are still there, with their arguments and flags.
 import { readFile } from 'node:fs/promises';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { type CommandShape, readCommands } from '../support/commands.ts';
 import { swarmDrill } from '../support/program.ts';
 import { released } from '../support/released.ts';
 
 type Commands = Readonly<Record<string, CommandShape>>;
 
-async function commandsOf(commit: string): Promise<Commands> {
-  // Only the plugin for vitest of the same version calls the second one.
-  const {
-    verify,
-    'run-for-vitest': _own,
-    ...others
-  } = JSON.parse(await readFile(released(`${commit}/commands.json`), 'utf8')) as Commands;
-  // It handed its arguments to a parser of its own, which took one directory.
-  return { ...others, ...(verify && { verify: { ...verify, arguments: ['<directory>'] } }) };
+async function readReleased(): Promise<Commands> {
+  // Only the plugin for vitest of the same version calls this one.
+  const { 'run-for-vitest': _own, ...others } = JSON.parse(
+    await readFile(released('5554c7c5/commands.json'), 'utf8'),
+  ) as Commands;
+  return others;
 }
 
 let now: Commands;
@@ -50,24 +47,19 @@ function broken(old: CommandShape, today: CommandShape | undefined): string[] {
   ];
 }
 
-describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509', '5554c7c5'])(
-  'since %s',
-  (commit) => {
-    test('every command takes what it took', async () => {
-      const before = await commandsOf(commit);
-      const all = Object.entries(before).map(([words, old]) => [words, broken(old, now[words])]);
-      expect(Object.fromEntries(all)).toEqual(
-        Object.fromEntries(Object.keys(before).map((words) => [words, []])),
-      );
-      expect(Object.keys(before).length).toBeGreaterThan(20);
-    });
+test('every command takes what it took', async () => {
+  const before = await readReleased();
+  const all = Object.entries(before).map(([words, old]) => [words, broken(old, now[words])]);
+  expect(Object.fromEntries(all)).toEqual(
+    Object.fromEntries(Object.keys(before).map((words) => [words, []])),
+  );
+  expect(Object.keys(before).length).toBeGreaterThan(20);
+});
 
-    test('the program lists every command', async () => {
-      const before = Object.keys(await commandsOf(commit));
-      expect(before.filter((words) => !words.includes(' ') && !listed.has(words))).toEqual([]);
-    });
-  },
-);
+test('the program lists every command', async () => {
+  const before = Object.keys(await readReleased());
+  expect(before.filter((words) => !words.includes(' ') && !listed.has(words))).toEqual([]);
+});
 
 test('the comparison names what is gone, and what must be given now', () => {
   const old = { arguments: ['[drill...]'], flags: ['--tag <tag>', '--keep'], mandatory: [] };

@@ -157,7 +157,7 @@ test('hot copy: an idle swarm proves nothing about a hot copy', async () => {
     ...planOf('hotCopy'),
     async backup({ swarm, vault }) {
       return {
-        state: await vault.keep(methods.swarmState({ hot: true }), swarm),
+        state: await vault.keep(methods.swarmState(), swarm),
         files: await vault.keep(methods.volumeArchive(), await new Notes(swarm).volume()),
       };
     },

@@ -7,8 +7,8 @@ import { howToReach, isForbidden } from '../../lab/engine/reach.ts';
 import { sweep, sweepKept } from '../../lab/sweep.ts';
 import { sweepStoreCaches } from '../../sources/cache.ts';
 import { DrillError } from '../../support/errors.ts';
+import { sweepPrivateFolders } from '../../support/private-folder.ts';
 import { endTimers } from '../../runner/kept-timers.ts';
-import { cleanSecrets } from './clean-secrets.ts';
 
 export interface CleanEngineOptions {
   readonly engine?: string | undefined;
@@ -20,7 +20,7 @@ export interface CleanEngineOptions {
 
 export async function cleanEngine({ engine, all = false, lab }: CleanEngineOptions): Promise<void> {
   // First: an engine that does not answer must not keep them.
-  const secrets = lab === undefined ? await cleanSecrets() : undefined;
+  const secrets = lab === undefined ? await sweepPrivateFolders() : undefined;
   const named = namedEngine(engine);
   const { host: address, tried } =
     named === undefined ? await findEngine() : { host: isEmbedded(named) ? undefined : named, tried: [] };

@@ -25,29 +25,25 @@ async function runChecks(restored: RestoredStacks, drillFile: string): Promise<v
   const context = { drillFile, reports: undefined };
   for (const check of selectChecks(restored, { ...context, runner: 'typescript', stages: ['arrival'] })) {
     const seen = withAdvice(check, await check.observe());
-    const code = errorCodeOf(check, restored);
     if (!('unproven' in seen)) {
       if (seen.differences[0] !== undefined)
         throw finding(seen.differences[0], {
-          code,
           findings: seen.reasons,
-          ...(code === 'empty-backup' && { hint: NOTHING_RESTORED }),
+          ...(isEmpty(check, restored)
+            ? { code: 'empty-backup', hint: NOTHING_RESTORED }
+            : { code: 'not-arrived' }),
         });
     } else if (check.required && !seen.isOpen)
       throw new DrillError(`${check.subject ?? check.name}: ${seen.unproven}`, {
-        code,
+        code: 'not-arrived',
         findings: seen.reasons,
-        blame: code === 'folder-in-tar' ? 'harness' : 'lab',
+        blame: check.kind === 'tar-in-place' ? 'harness' : 'lab',
       });
   }
 }
 
-/** Drills may catch errors by these released codes. */
-function errorCodeOf({ kind, subject = '' }: Check, { data }: RestoredStacks): string {
-  if (kind === 'tar-in-place') return 'folder-in-tar';
+function isEmpty({ subject = '' }: Check, { data }: RestoredStacks): boolean {
   const entry = data.entries.get(subject);
-  if (entry?.kind === 'files' && entry.compared === 0) return 'empty-backup';
-  if (entry?.kind !== 'dump') return 'not-arrived';
-  if (entry.rows === 0 && entry.uncounted === undefined) return 'empty-backup';
-  return entry.unproven === undefined ? 'not-arrived' : 'other-version';
+  if (entry?.kind === 'files') return entry.compared === 0;
+  return entry?.kind === 'dump' && entry.rows === 0 && entry.uncounted === undefined;
 }

@@ -47,7 +47,6 @@ export async function makeRoom(limit: number, inUse: ReadonlySet<string>): Promi
   const needed = partsKept();
   for (const chain of await readdir(layersDirectory()))
     if (!needed.has(chain)) await rm(join(layersDirectory(), chain), { recursive: true });
-  await removeOldLabs();
 }
 
 async function listImages(inUse: ReadonlySet<string>): Promise<Entry[]> {
@@ -77,12 +76,6 @@ async function listTars(): Promise<Entry[]> {
       isOutdated: false,
       parts: [[file, bytes]],
     }));
-}
-
-/** Releases before 0.2.0 kept a copy of all layers for each set of images. */
-async function removeOldLabs(): Promise<void> {
-  for (const { file, usedAt } of await listFolder('labs'))
-    if (Date.now() - usedAt > REPLACED_LIMIT_MS) await rm(file, { recursive: true, force: true });
 }
 
 async function listFolder(name: string) {

@@ -95,11 +95,7 @@ test('says with --dry-run that nothing stops, and writes nothing', async () => {
   const before = await invocation();
   const { exitCode, json, stderr } = await machine.swarm(`backup --output /root/dry.age ${SEALED} --dry-run`);
   expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({
-    dryRun: true,
-    containers: [],
-    services: [],
-  });
+  expect(json).toMatchObject({ dryRun: true, unfinished: null });
   expect(await invocation()).toBe(before);
   expect(await machine.ok('ls /root')).not.toContain('dry.age');
 });

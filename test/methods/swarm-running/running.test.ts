@@ -112,7 +112,7 @@ test.each(['a follower', 'the leader'])('nothing notices a backup of %s', async 
   expect(await watch(before, made)).toBeGreaterThan(3);
   const { exitCode, json, stderr } = await made;
   expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ stoppedSeconds: 0, warnings: [] });
+  expect(json).toMatchObject({ warnings: [] });
   expect(await everything()).toEqual(before);
   const until = String(Math.ceil(Date.now() / 1000));
   const format = '{{.Type}} {{.Action}} {{.Actor.Attributes}}';

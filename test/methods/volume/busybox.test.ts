@@ -67,7 +67,6 @@ test('starts, backs up and restores with BusyBox first on the PATH of the node',
   expect(await stateOf(swarm, 'web')).toEqual(service);
 
   await vault.keep(methods.swarmState(), swarm);
-  await vault.keep(methods.swarmState({ hot: true }), swarm);
   await swarm.ready();
   expect((await swarm.inventory()).objects.services).toHaveProperty('web');
   const { root } = siteManager(swarm.site, node);

@@ -1,5 +1,5 @@
-// The fields of drills that ad511642 added, as its users write them. This must always compile. Add nothing here: what is new has tests of
-// its own.
+// Drills whose compose files are in the backup, as users of 0.4.0 write them.
+// This must compile. Change it only by a step of docs/updating.md.
 import { backupDrill } from 'swarm-drill';
 
 export const fromBackupAlone = backupDrill({

@@ -1,5 +1,5 @@
-// Drills of a user's own stacks and backups, as users of 31c85e4 write them: they use what that release exported for the first time, and
-// must always compile. Add nothing here: what is new has tests of its own.
+// Drills of a user's own stacks and backups, as users of 0.4.0 write them.
+// This must compile. Change it only by a step of docs/updating.md.
 import {
   backupDrill,
   checks,

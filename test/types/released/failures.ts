@@ -1,5 +1,5 @@
-// Failures of a backup job drill and dumps alone, as users of 5554c7c5 write them. This must always compile. Add nothing here: what is new
-// has tests of its own.
+// Failures of a backup job drill, and dumps alone, as users of 0.4.0 write them.
+// This must compile. Change it only by a step of docs/updating.md.
 import { backupDrill, disasters, type DrilledApp, seconds } from 'swarm-drill';
 import { scaled } from 'swarm-drill/workload';
 

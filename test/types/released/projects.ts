@@ -1,5 +1,5 @@
-// Projects, parts, runbooks and stored backups, as users of 1b8b5ce4 write them: they use what was released since backups.ts, and must always
-// compile. Add nothing here: what is new has tests of its own.
+// Projects, parts, runbooks and stored backups, as users of 0.4.0 write them.
+// This must compile. Change it only by a step of docs/updating.md.
 import {
   backupDrill,
   checks,

@@ -1,5 +1,5 @@
-// A workload as users of the first release write it: it uses every export of `swarm-drill/workload` of that time, and must always
-// compile. Add nothing here: what is new has tests of its own.
+// A workload that uses the exports of `swarm-drill/workload`, as users of 0.4.0 write it.
+// This must compile. Change it only by a step of docs/updating.md.
 import type {
   Application,
   Aspect,
@@ -41,6 +41,7 @@ import {
   type Objects,
   openKeyValueClient,
   orAborted,
+  operatorCommand,
   outputOf,
   type PointInTimeResult,
   type PointInTimeTarget,
@@ -66,7 +67,6 @@ import {
   type StackTarget,
   step,
   STORAGE_ASPECTS,
-  typed,
   type Volume,
   waitUntil,
   withServicesStopped,
@@ -227,7 +227,7 @@ export const shop = {
     await step(
       'deploy the shop',
       () => swarm.deploy(STACK, compose),
-      typed(manager, 'docker stack deploy …'),
+      operatorCommand(manager, 'docker stack deploy …'),
     );
     await swarm.converged();
     const deployed = new Shop(swarm);

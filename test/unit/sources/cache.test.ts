@@ -58,19 +58,15 @@ test('the processes of drills share that of their run, and it ends with the run'
   expect(existsSync(own)).toBe(false);
 });
 
-test('removes what killed runs left and earlier versions kept, and leaves what a run still uses', async () => {
+test('removes what killed runs left, and leaves what a run still uses', async () => {
   const dead = await create(`stores/${hostname()}:999999999:1:abc`);
   const elsewhere = await create('stores/other:1:1:abc');
   const old = await create('stores/other:2:1:abc');
   const before = new Date(Date.now() - 25 * 3_600_000);
   await utimes(old, before, before);
-  await create('restic');
-  await create('borg/cache');
   const images = await create('images');
   const own = await storeCache();
-  expect([dead, old, join(cache, 'restic'), join(cache, 'borg')].filter((path) => existsSync(path))).toEqual(
-    [],
-  );
+  expect([dead, old].filter((path) => existsSync(path))).toEqual([]);
   expect([own, elsewhere, images].every((path) => existsSync(path))).toBe(true);
   expect(await sweepStoreCaches()).toBe(0);
   endStoreCache();

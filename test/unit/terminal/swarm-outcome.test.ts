@@ -46,13 +46,13 @@ test('prints the result also when a service is down', () => {
   expect(failure).toBe(down);
 });
 
-test('keeps the fields that programs read since a backup stopped the engine', () => {
+test('gives programs the warnings of a backup, and the result of a dry run', () => {
   const made = { file: 'a.age', bytes: 1, sha256: '', manifest: sampleManifest, warnings: ['a'] };
   const recovered = { what: 'restore', notes: ['b'] } as const;
   expect(renderBackup({ ...made, recovered })).toMatchObject({
-    json: { stoppedSeconds: 0, warnings: ['b', 'a'], recovered: 'restore' },
+    json: { warnings: ['b', 'a'], recovered: 'restore' },
   });
   const { lines, json } = renderBackup({ dryRun: true, unfinished: undefined });
   expect(lines).toEqual([expect.stringContaining('without stopping anything')]);
-  expect(json).toEqual({ dryRun: true, containers: [], services: [], warnings: [], unfinished: null });
+  expect(json).toEqual({ dryRun: true, unfinished: null });
 });

@@ -1,7 +1,6 @@
 // Turns checks round, for drills that show what does not come back: they are green as long as it doesn't.
 import type { Check } from '../../../model/check.ts';
 import { MUST_DIFFER } from '../../../model/must-differ.ts';
-import { nameInLedger } from '../../../model/released-words.ts';
 import { usage } from '../../../support/errors.ts';
 import { suggestNames } from '../../../support/nearest-name.ts';
 
@@ -12,20 +11,9 @@ import { suggestNames } from '../../../support/nearest-name.ts';
  * @throws DrillError `usage` for a name that no check has
  */
 export function mustDiffer(checks: readonly Check[], names: readonly string[]): Check[] {
-  // A drill may still use the name that a check had in an earlier release.
-  const nameOf = (check: Check): string | undefined =>
-    [check.name, nameInLedger(check)].find((name) => names.includes(name));
-  const found = checks.map(nameOf);
-  for (const name of names)
-    if (!found.includes(name))
-      throw unknown(
-        name,
-        checks.map((one) => one.name),
-      );
-  return checks.map((check, index) => {
-    const name = found[index];
-    return name === undefined ? check : turnRound({ ...check, name });
-  });
+  const known = checks.map(({ name }) => name);
+  for (const name of names) if (!known.includes(name)) throw unknown(name, known);
+  return checks.map((check) => (names.includes(check.name) ? turnRound(check) : check));
 }
 
 const turnRound = (check: Check): Check => ({

@@ -37,12 +37,21 @@ function restoreOf(
 test.for([
   ['no files', { ...FILES, compared: 0 }, 'empty-backup', 'finding'],
   ['a missing file', { ...FILES, differences: [{ listed: { path: 'a' } }] }, 'not-arrived', 'finding'],
-  ['a tar of the directory itself', { ...FILES, top: 'db' }, 'folder-in-tar', 'harness'],
+  ['a tar of the directory itself', { ...FILES, top: 'db' }, 'not-arrived', 'harness'],
   ['no rows', { ...DUMP, rows: 0, unproven: NEWER }, 'empty-backup', 'finding'],
-  ['a substitute server', { ...DUMP, unproven: NEWER }, 'other-version', 'lab'],
-] as const)('a restore with %s ends with the error code of 0.2.0', async ([, entry, code, blame]) => {
-  await expect(requireArrived(restoreOf(entry), 'shop.drill.ts')).rejects.toMatchObject({ code, blame });
-});
+  ['a substitute server', { ...DUMP, unproven: NEWER }, 'not-arrived', 'lab'],
+] as const)(
+  'a restore with %s ends with an error that has its blame and its findings',
+  async ([, entry, code, blame]) => {
+    await expect(requireArrived(restoreOf(entry), 'shop.drill.ts')).rejects.toMatchObject({
+      code,
+      blame,
+      findings: expect.arrayContaining([
+        expect.objectContaining({ code: expect.any(String) as string }),
+      ]) as unknown,
+    });
+  },
+);
 
 test.for([
   [FILES, DUMP],

@@ -49,8 +49,6 @@ const KEYLESS: Limit = {
 };
 
 export interface SwarmStateOptions {
-  /** Has no effect but on the name of the method: the engine always runs. */
-  readonly hot?: boolean;
   /**
    * Lets all managers take a raft snapshot before the copy, if there are several, so that a restore has a leader 10 to 20 s earlier. Default
    * true: the swarm of a drill is nobody's. `swarm-drill swarm backup` does so only when it is asked to.
@@ -74,15 +72,14 @@ export type SwarmTarget =
  * Autolocked swarms are restored with the unlock key that they had; with several managers they get a new one.
  * The backup stops nothing, and throws `not-copied` when the manager does not receive the changes of the swarm; the restore throws `moved-address`, `state-refused`, `not-the-same`, `no-unlock-key`, `wrong-unlock-key`, `not-sealed`.
  */
-export function swarmState({
-  hot = false,
-  raftSnapshot = true,
-  keepUnlockKey = true,
-}: SwarmStateOptions = {}): Method<Swarm, SwarmTarget, Swarm> {
+export function swarmState({ raftSnapshot = true, keepUnlockKey = true }: SwarmStateOptions = {}): Method<
+  Swarm,
+  SwarmTarget,
+  Swarm
+> {
   return defineMethod({
     name: [
       'swarm state',
-      ...(hot ? ['hot'] : []),
       ...(raftSnapshot ? [] : ['without raft snapshot']),
       ...(keepUnlockKey ? [] : ['without unlock key']),
     ].join(', '),

@@ -44,7 +44,6 @@ const SECTIONS: Sections = {
   'swarm-state': [
     variant('swarmState'),
     variant('swarmState', { raftSnapshot: false }),
-    variant('swarmState', { hot: true }),
     variant('swarmState', { keepUnlockKey: false }),
   ],
 };

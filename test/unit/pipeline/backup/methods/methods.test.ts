@@ -29,7 +29,6 @@ const METHODS = [
   { name: 'git stack, remote vault', method: methods.gitStack({ remote: 'vault' }) },
   { name: 'service export', method: methods.serviceExport() },
   { name: 'swarm state', method: methods.swarmState() },
-  { name: 'swarm state, hot', method: methods.swarmState({ hot: true }) },
 ] as unknown as readonly { name: string; method: AnyMethod }[];
 
 test.for(METHODS)('is named like its function and options: $name', ({ method, name }) => {

@@ -90,11 +90,9 @@ test.for([
   },
 );
 
-test('takes the name that a check had in a release, and keeps it for the ledger', () => {
+test('refuses the name that a check has in the ledger, and gives the one to use', () => {
   const renamed = { ...files({}), kind: 'files-whole', name: 'files have a valid format' };
-  const [turnedRound] = checks.mustDiffer([renamed], ['files are what they claim to be']);
-  expect(turnedRound).toMatchObject({
-    mustDiffer: true,
-    name: expect.stringMatching(/^files are what they claim/),
-  });
+  expect(() => checks.mustDiffer([renamed], ['files are what they claim to be'])).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining('"files have a valid format"') as string }),
+  );
 });
