@@ -7,7 +7,7 @@ export const GUARDED_LIBRARIES = {
   execa: ['src/support/program/command.ts', 'test/**'],
   '@clack/prompts': ['src/terminal/ask.ts'],
   'markdown-it': ['src/pipeline/restore/runbook/**'],
-  mustache: ['src/pipeline/report/html.ts'],
+  mustache: ['src/pipeline/report/html.ts', 'src/records/nights/ci/init.ts'],
   '@xmldom/xmldom': ['test/**'],
   pg: ['fixtures/ledger/**', 'src/databases/**'],
   'tar-stream': [

@@ -15,7 +15,7 @@ import { MAIN } from '../support/program.ts';
 import { runTool } from '../support/tools.ts';
 
 /** Has what a shell, YAML, Groovy, systemd, cron or the templates would read as syntax. */
-const ODD = `-a "b": #c $(touch ran) \`touch ran\` \${HOME} 1%i @COMMAND@ ''' ü;*'`;
+const ODD = `-a "b": #c $(touch ran) \`touch ran\` \${HOME} 1%i @@command@@ ''' ü;*'`;
 
 let directory: string;
 let project: string;

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
+import mustache from 'mustache';
 import { usage } from '../../../support/errors.ts';
 import { decodeText } from '../../../support/read-text.ts';
 import { asReachedHere, isStartedByPath, PACKAGE, programFrom } from '../../../support/project.ts';
@@ -18,9 +19,11 @@ import {
   requirePaths,
   requireSecretNames,
 } from './quoting.ts';
-import { type Lines, linesFor, once, type Places, placesFor } from './template-values.ts';
+import { valuesFor } from './template-values.ts';
 
 const TEMPLATES = join(import.meta.dirname, 'templates');
+/** GitHub has its own use for `{{ }}`. Each value is already quoted for its file. */
+const SYNTAX: mustache.RenderOptions = { tags: ['@@', '@@'], escape: String };
 
 /** Returns the kinds that the project uses already. */
 export const detectKinds = (directory: string): CiKind[] =>
@@ -42,51 +45,31 @@ export async function renderTemplates(
   const secretFiles = plan.needs.secrets.map(({ file }) => file);
   requirePaths(kind, CI[kind].inCheckout ? [program, ...secretFiles] : [directory, PACKAGE, node]);
   if (kind === 'github') requireSecretNames(plan.needs.variables);
-  const places: Places = {
-    ...placesFor(plan),
-    ACTION: quoteForYaml(
+  const values = {
+    ...valuesFor(kind, plan),
+    // A clone installs its dependencies itself.
+    isInstalled: !isStartedByPath,
+    action: quoteForYaml(
       `./${join(isStartedByPath ? program : 'node_modules/swarm-drill', 'entry/github-action')}`,
     ),
-    COMMAND: escapeScript(kind, command),
-    DIRECTORY: commandLine([directory]),
-    NODE: commandLine([node]),
-    SCRIPT: escapeForCrontab(commandLine([join(directory, CI.cron.files['swarm-drill-night.sh'] ?? '')])),
-    ROOT: escapeForUnit(directory),
-    UNIT_COMMAND: escapeForUnit(command).replaceAll('$', '$$$$'),
-    UNIT_NODE: escapeInUnitQuotes(node),
-    UNIT_PATHS: [directory, ...(isStartedByPath ? [PACKAGE] : []), `-${node}`]
+    command: escapeScript(kind, command),
+    directory: commandLine([directory]),
+    node: commandLine([node]),
+    script: escapeForCrontab(commandLine([join(directory, CI.cron.files['swarm-drill-night.sh'] ?? '')])),
+    root: escapeForUnit(directory),
+    unitCommand: escapeForUnit(command).replaceAll('$', '$$$$'),
+    unitNode: escapeInUnitQuotes(node),
+    unitPaths: [directory, ...(isStartedByPath ? [PACKAGE] : []), `-${node}`]
       .map((path) => `"${escapeInUnitQuotes(path).replaceAll(':', String.raw`\:`)}"`)
       .join(' '),
   };
-  // A clone installs its dependencies itself.
-  const lines = { ...linesFor(kind, plan), PACKAGE: once(!isStartedByPath) };
   const files = Object.entries(CI[kind].files).map(async ([template, path]) => {
     const text = await readFile(join(TEMPLATES, template), 'utf8');
     const reached = isStartedByPath ? text : asReachedHere(text);
-    return [path, fillLines(chooseBlocks(reached, lines), lines, places)] as const;
+    return [path, mustache.render(reached, values, undefined, SYNTAX)] as const;
   });
   return new Map(await Promise.all(files));
 }
-
-const fill = (text: string, places: Places): string =>
-  text.replaceAll(/@([A-Z_]{3,})@/g, (all, name: string) => places[name] ?? all);
-
-/**
- * A line of a template that ends with a comment such as `# @EACH_FILE@` is there once for each of these, or not at all.
- * Each line is filled only once, because a user's path may look like a place.
- */
-const fillLines = (text: string, lines: Lines, places: Places): string =>
-  text.replaceAll(/^(.*?)(?: (?:#|\/\/) @([A-Z_]+)@)?\n/gm, (_all, line: string, mark?: string) =>
-    (mark === undefined ? once(true) : (lines[mark] ?? []))
-      .map((own) => `${fill(line, { ...places, ...own })}\n`)
-      .join(''),
-  );
-
-/** The lines between `# @IF_SMOKE@` and `# @END@` are there if a line with `# @SMOKE@` would be. */
-const chooseBlocks = (text: string, lines: Lines): string =>
-  text.replaceAll(/^ *# @IF_([A-Z_]+)@\n([^]*?)^ *# @END@\n/gm, (_all, name: string, block: string) =>
-    lines[name]?.length ? block : '',
-  );
 
 /** npx does not pass on the signal with which systemd stops a service, and needs a home directory. */
 const commandOf = (kind: CiKind, directory: string): string =>

@@ -5,46 +5,24 @@ import { type JobPlan, NIGHTLY, WEEKLY } from './job-plan.ts';
 import type { CiKind } from './kinds.ts';
 import { escapeScript } from './quoting.ts';
 
-/** The value for each `@NAME@`. */
-export type Places = Readonly<Record<string, string>>;
-/** For each mark of a line: the places of each of its copies. */
-export type Lines = Readonly<Record<string, readonly Places[]>>;
-
-export const once = (isNeeded: boolean, places: Places = {}): readonly Places[] => (isNeeded ? [places] : []);
-
-export function placesFor({ schedules, schedulesSmoke }: JobPlan): Places {
-  const tags = schedules.map(({ tag }) => tag);
+export function valuesFor(kind: CiKind, { schedules, schedulesSmoke, needs, smoke, notify }: JobPlan) {
+  const hasTwoSchedules = schedules.length > 1;
   const ofRun = `\${{ inputs.tag || (github.event.schedule == '${WEEKLY.cron}' && 'weekly' || 'nightly') }}`;
-  const [only = ''] = tags;
-  return {
-    AND_SMOKE: schedulesSmoke ? ' --tag smoke' : '',
-    GITHUB_TAGS: `${tags.length > 1 ? ofRun : only}${schedulesSmoke ? ' smoke' : ''}`,
-    JENKINS_DAYS: schedules.includes(NIGHTLY) ? '*' : '0',
-  };
-}
-
-export function linesFor(kind: CiKind, { schedules, needs, smoke, notify }: JobPlan): Lines {
   const files = secretsOf(kind, needs);
   const secrets = new Set([...files.map(({ name }) => name), ...needs.variables, ...variablesOf(notify)]);
-  const install = (packages: readonly string[] = []): readonly Places[] =>
-    once(packages.length > 0, { PACKAGES: packages.join(' ') });
   return {
-    EACH_SCHEDULE: schedules.map(({ tag, cron }) => ({ TAG: tag, CRON: cron })),
-    TWO_SCHEDULES: once(schedules.length > 1),
-    SMOKE: once(smoke !== undefined),
-    PACKAGES: install(needs.packages),
-    SMOKE_PACKAGES: install(smoke?.needs.packages),
-    FILES: once(files.length > 0),
-    EACH_FILE: files.map(({ name, path }) => ({ NAME: name, PATH: escapeScript(kind, path) })),
+    schedules,
+    hasTwoSchedules,
+    hasSmoke: smoke !== undefined,
+    andSmoke: schedulesSmoke ? ' --tag smoke' : '',
+    githubTags: `${hasTwoSchedules ? ofRun : schedules[0]?.tag}${schedulesSmoke ? ' smoke' : ''}`,
+    jenkinsDays: schedules.includes(NIGHTLY) ? '*' : '0',
+    packages: needs.packages.join(' '),
+    smokePackages: smoke?.needs.packages.join(' '),
+    files: files.map(({ name, path }) => ({ name, path: escapeScript(kind, path) })),
     // The action of GitHub knows where the files of SSH belong.
-    PROJECT_FILES: once(needs.secrets.length > 0),
-    EACH_PROJECT_FILE: needs.secrets.map(({ name, path, isText }) => ({
-      NAME: name,
-      PATH: path,
-      ENDING: isText ? '' : ' no-newline',
-    })),
-    SECRETS: once(secrets.size > 0),
-    EACH_SECRET: [...secrets].map((name) => ({ NAME: name })),
+    projectFiles: needs.secrets,
+    secrets: [...secrets].map((name) => ({ name })),
     ...permissionsFor(notify),
   };
 }
@@ -59,7 +37,7 @@ export const variablesOf = (notify: readonly NotifyTarget[]): string[] =>
     .flatMap(([field, name]) => (field.endsWith('-env') && name !== JOB_TOKEN ? String(name) : []));
 
 /** A comment goes to the job's pull request, which a night does not have, or to a `number`, which may be an issue. */
-function permissionsFor(notify: readonly NotifyTarget[]): Lines {
+function permissionsFor(notify: readonly NotifyTarget[]) {
   const comments = notify.flatMap((target) =>
     target.kind === 'github-comment' &&
     !target['token-file'] &&
@@ -67,11 +45,8 @@ function permissionsFor(notify: readonly NotifyTarget[]): Lines {
       ? target
       : [],
   );
-  const hasNumber = comments.some(({ number }) => number !== undefined);
-  const issues = once(hasNumber, { SCOPE: 'issues' });
-  const pullRequests = { SCOPE: 'pull-requests' };
   return {
-    EACH_SMOKE_PERMISSION: once(comments.length > 0, pullRequests),
-    EACH_NIGHT_PERMISSION: [...issues, ...once(hasNumber, pullRequests)],
+    hasComments: comments.length > 0,
+    commentsOnNumber: comments.some(({ number }) => number !== undefined),
   };
 }

@@ -3,20 +3,24 @@
 name: swarm-drill
 
 on:
-  pull_request: # @SMOKE@
-  push: # @SMOKE@
+  @@#hasSmoke@@
+  pull_request:
+  push:
+  @@/hasSmoke@@
   schedule:
-    - cron: '@CRON@' # @TAG@ (UTC) # @EACH_SCHEDULE@
+    @@#schedules@@
+    - cron: '@@cron@@' # @@tag@@ (UTC)
+    @@/schedules@@
   workflow_dispatch:
-  # @IF_TWO_SCHEDULES@
+  @@#hasTwoSchedules@@
     inputs:
       tag:
         type: choice
         options: [nightly, weekly]
-  # @END@
+  @@/hasTwoSchedules@@
 
 jobs:
-  # @IF_SMOKE@
+  @@#hasSmoke@@
   # Runs code that no one has reviewed, so it gets no secrets and can't write the ledger.
   smoke:
     if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_name == github.event.repository.default_branch)
@@ -27,36 +31,59 @@ jobs:
       cancel-in-progress: true
     permissions:
       contents: read
-      @SCOPE@: write # for github-comment in evidence.yml # @EACH_SMOKE_PERMISSION@
+      @@#hasComments@@
+      pull-requests: write # for github-comment in evidence.yml
+      @@/hasComments@@
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: npm ci --allow-git=root # @PACKAGE@
-      - uses: @ACTION@
+      @@#isInstalled@@
+      - run: npm ci --allow-git=root
+      @@/isInstalled@@
+      - uses: @@action@@
         with:
           tags: smoke
           timeout: 35m
-          packages: @PACKAGES@ # @SMOKE_PACKAGES@
+          @@#smokePackages@@
+          packages: @@smokePackages@@
+          @@/smokePackages@@
 
-  # @END@
+  @@/hasSmoke@@
   night:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' # @SMOKE@
+    @@#hasSmoke@@
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    @@/hasSmoke@@
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     permissions:
       contents: write # pushes the ledger to its branch
-      @SCOPE@: write # for github-comment in evidence.yml # @EACH_NIGHT_PERMISSION@
+      @@#commentsOnNumber@@
+      issues: write # for github-comment in evidence.yml
+      pull-requests: write # for github-comment in evidence.yml
+      @@/commentsOnNumber@@
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: npm ci --allow-git=root # @PACKAGE@
-      - uses: @ACTION@
+      @@#isInstalled@@
+      - run: npm ci --allow-git=root
+      @@/isInstalled@@
+      - uses: @@action@@
         with:
-          tags: @GITHUB_TAGS@
+          tags: @@githubTags@@
           ledger-branch: swarm-drill-ledger
           signing-key: ${{ secrets.SWARM_DRILL_SIGNING_KEY }}
-          packages: @PACKAGES@ # @PACKAGES@
-          files: | # @PROJECT_FILES@
-            @NAME@ @PATH@@ENDING@ # @EACH_PROJECT_FILE@
-        env: # @SECRETS@
-          @NAME@: ${{ secrets.@NAME@ }} # @EACH_SECRET@
+          @@#packages@@
+          packages: @@packages@@
+          @@/packages@@
+          @@#projectFiles.length@@
+          files: |
+          @@/projectFiles.length@@
+            @@#projectFiles@@
+            @@name@@ @@path@@@@^isText@@ no-newline@@/isText@@
+            @@/projectFiles@@
+        @@#secrets.length@@
+        env:
+        @@/secrets.length@@
+          @@#secrets@@
+          @@name@@: ${{ secrets.@@name@@ }}
+          @@/secrets@@

@@ -34,8 +34,12 @@
     # On a machine of its own, upgrades may hold the locks of apt for minutes.
     - for _ in $(seq 60); do apt-get update -qq && break; sleep 10; done
     - apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends docker-cli zstd >/dev/null
-    - apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends @PACKAGES@ >/dev/null || true # the run says what is missing # @PACKAGES@
-    - test -f node_modules/.package-lock.json || npm ci --allow-git=root # @PACKAGE@
+    @@#packages@@
+    - apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends @@packages@@ >/dev/null || true # the run says what is missing
+    @@/packages@@
+    @@#isInstalled@@
+    - test -f node_modules/.package-lock.json || npm ci --allow-git=root
+    @@/isInstalled@@
     - for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep 1; done
     # A damaged file is dropped, and written again after the run. The runner has set `pipefail`.
     - if [ -f "$IMAGES" ]; then zstd --decompress --stdout "$IMAGES" | docker load || rm -f "$IMAGES"; fi
@@ -66,7 +70,7 @@ swarm-drill-smoke:
   # Exit codes: 0 recovered, 1 not recovered, 2 inconclusive. Stopped by SIGINT, a run still cleans up and writes its report.
   script:
     - >-
-      timeout --signal=INT --kill-after=5m 35m @COMMAND@ run --tag smoke --pass-with-no-drills
+      timeout --signal=INT --kill-after=5m 35m @@command@@ run --tag smoke --pass-with-no-drills
     - test -e reports/latest || exit 3
   # A job that ran no drill exits with 3, which GitLab shows as a warning.
   allow_failure:
@@ -90,10 +94,14 @@ swarm-drill-night:
     - git remote set-url origin "$CI_SERVER_PROTOCOL://swarm-drill@${CI_PROJECT_URL#*://}.git"
     - git config credential.helper '!f() { echo username=swarm-drill; echo "password=$SWARM_DRILL_LEDGER_TOKEN"; }; f'
     - if [ -f "${SWARM_DRILL_SIGNING_KEY_FILE:-}" ]; then chmod 600 "$SWARM_DRILL_SIGNING_KEY_FILE"; fi
-    # Variables of the type File have what opens the backups. # @FILES@
-    - | # @FILES@
-      if [ -f "${@NAME@:-}" ] && [ ! -e @PATH@ ]; then install -D -m 600 "$@NAME@" @PATH@; fi # @EACH_FILE@
+    @@#files.length@@
+    # Variables of the type File have what opens the backups.
+    - |
+    @@/files.length@@
+      @@#files@@
+      if [ -f "${@@name@@:-}" ] && [ ! -e @@path@@ ]; then install -D -m 600 "$@@name@@" @@path@@; fi
+      @@/files@@
     - >-
-      timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG"@AND_SMOKE@ --ledger-branch swarm-drill-ledger
+      timeout --signal=INT --kill-after=10m 330m @@command@@ run --tag "$SWARM_DRILL_TAG"@@andSmoke@@ --ledger-branch swarm-drill-ledger
   artifacts:
     expire_in: 400 days

@@ -3,10 +3,10 @@
 #   $1 tag: smoke, nightly or weekly
 set -eu
 tag=$1
-cd @DIRECTORY@
+cd @@directory@@
 umask 027
 # The PATH of cron lacks most directories.
-PATH=$PATH:/usr/local/bin:@NODE@
+PATH=$PATH:/usr/local/bin:@@node@@
 
 state=${SWARM_DRILL_STATE:-/var/lib/swarm-drill}
 export SWARM_DRILL_CACHE="${SWARM_DRILL_CACHE:-/var/cache/swarm-drill}"
@@ -30,7 +30,7 @@ mkdir -p "$state/reports"
 log=$state/$tag.log
 code=0
 timeout --signal=INT --kill-after=10m "${SWARM_DRILL_LIMIT:-5h}" \
-  @COMMAND@ run --tag "$tag"@AND_SMOKE@ --reports "$state/reports" --wait 300 >"$log" 2>&1 || code=$?
+  @@command@@ run --tag "$tag"@@andSmoke@@ --reports "$state/reports" --wait 300 >"$log" 2>&1 || code=$?
 if [ "$code" -ne 0 ]; then
   echo "swarm-drill ended with exit code $code (1 not recovered, 2 inconclusive, 75 another run is active, 124 stopped after its time limit)"
   cat "$log"
