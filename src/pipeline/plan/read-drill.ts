@@ -9,7 +9,7 @@ import { pathsIn } from '../../project/drill-file/known-paths.ts';
 import { requirePartsFit } from '../../project/drill-file/may-be-in-parts.ts';
 import { findTargets, type Target, withFullPaths } from '../../project/drill-file/targets.ts';
 import { withOneVolume } from '../../project/mounts/data.ts';
-import { isUnknownName } from '../../project/mounts/lookup.ts';
+import { UnknownNameError } from '../../project/mounts/lookup.ts';
 import { readBroughtStacks } from '../restore/runbook/brought-stacks.ts';
 import { planRunbook, type PlannedRunbook } from '../restore/runbook/plan.ts';
 import { findRunbookTargets } from '../restore/runbook/runbook-targets.ts';
@@ -87,7 +87,7 @@ function readTargets(drill: BackupDrill, stacks: readonly StackFacts[]): Target[
     const unset = stacks.flatMap(({ variables }) => variables).filter(({ isSet }) => !isSet);
     const names = [...new Set(unset.map(({ name }) => name))].join(', ');
     const reason = ownWordsOf(stacks)(error.message);
-    if (names === '' || drill.runbook || !isUnknownName(error)) throw reworded(error, reason);
+    if (names === '' || drill.runbook || !(error instanceof UnknownNameError)) throw reworded(error, reason);
     throw usage(
       `${reason}, and these variables have no value: ${names}`,
       `If the compose file uses one of them for it, set that variable under \`env:\` in the drill file. Otherwise: ${hintOf(error)}`,

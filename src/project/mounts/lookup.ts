@@ -1,6 +1,6 @@
 // What a name in a drill file means: a service, a volume, or the path of a folder.
 import { posix } from 'node:path';
-import { usage } from '../../support/errors.ts';
+import { DrillError, usage } from '../../support/errors.ts';
 import { suggestNames } from '../../support/nearest-name.ts';
 import { allNamed } from '../compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
@@ -94,9 +94,8 @@ function findUsers(
   });
 }
 
-/** Whether the error says that the drill file names something that the compose files lack. */
-export const isUnknownName = ({ message }: Error): boolean => message.includes(NO_STACK_HAS);
-const NO_STACK_HAS = ': no stack has ';
+/** The drill file names a service, volume or other object that the compose files lack. */
+export class UnknownNameError extends DrillError {}
 
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
   const withArticle = `${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what}`;
@@ -104,10 +103,12 @@ function unknown(where: string, what: string, name: string, known: readonly stri
     what === 'volume'
       ? ' For a bind mount, write its host path, such as ./uploads. A restore target with a `dump` has the name of its database service.'
       : '';
-  return usage(
-    `${where}${NO_STACK_HAS}${withArticle} named "${name}"`,
-    known.length === 0
-      ? `Your stacks define no ${what} at all, so remove or replace "${name}" in the drill file.${orBindMount}`
-      : suggestNames(name, known),
-  );
+  return new UnknownNameError(`${where}: no stack has ${withArticle} named "${name}"`, {
+    code: 'usage',
+    blame: 'usage',
+    hint:
+      known.length === 0
+        ? `Your stacks define no ${what} at all, so remove or replace "${name}" in the drill file.${orBindMount}`
+        : suggestNames(name, known),
+  });
 }
