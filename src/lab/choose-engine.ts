@@ -73,11 +73,9 @@ export async function previewEngine(option?: string): Promise<ChosenEngine | Ref
       hint: 'Run as root on Debian or Ubuntu, or pass a throwaway Docker engine with --engine.',
     });
   }
-  // The option is consent. A variable is not: it may be left over from other work.
-  if (option !== undefined) return { kind: 'engine', address: option };
-  if (named !== undefined) return judgeEngine(named, { isDetected: false });
+  if (named !== undefined) return judgeEngine(named, option);
   const { host, tried } = await findEngine();
-  if (host !== undefined) return judgeEngine(host, { isDetected: true });
+  if (host !== undefined) return judgeEngine(host, option);
   if (obstacle === undefined) return { kind: 'embedded' };
   throw new DrillError(
     `no Docker engine to drill on: ${tried.join('; ')}; swarm-drill can't start an engine of its own, because ${obstacle}`,
@@ -90,10 +88,14 @@ export async function previewEngine(option?: string): Promise<ChosenEngine | Ref
   );
 }
 
-async function judgeEngine(
+/** As `previewEngine`, once the address of the named or detected engine is known. */
+export async function judgeEngine(
   address: string,
-  { isDetected }: { readonly isDetected: boolean },
+  option: string | undefined,
 ): Promise<ChosenEngine | RefusedEngine> {
+  // The option is consent. A variable is not: it may be left over from other work.
+  if (option !== undefined) return { kind: 'engine', address: option };
+  const isDetected = namedEngine() === undefined;
   await using endpoint = await openEndpoint(address);
   await requireAnswer(address, endpoint.host);
   const engine = connect(endpoint.host);

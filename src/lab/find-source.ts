@@ -2,7 +2,7 @@
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { type ChosenEngine, previewEngine, type RefusedEngine } from './choose-engine.ts';
 import { connect } from './engine/connect.ts';
-import { findEngine, openEndpoint } from './engine/endpoint.ts';
+import { openEndpoint } from './engine/endpoint.ts';
 import type { ImageSource } from './named/find.ts';
 import { engineSource } from './named/sources.ts';
 
@@ -20,10 +20,8 @@ export async function findSource(
 ): Promise<(AsyncDisposable & { source: ImageSource }) | undefined> {
   const address = choice?.kind === 'embedded' ? choice.insteadOf?.address : choice?.address;
   if (address === undefined) return undefined;
-  const { host } = await findEngine(address).catch(() => ({ host: undefined }));
-  if (host === undefined) return undefined;
   await using opening = new AsyncDisposableStack();
-  const endpoint = opening.use(await openEndpoint(host));
+  const endpoint = opening.use(await openEndpoint(address));
   const engine = connect(endpoint.host);
   const source = engineSource(engine, await engine.info());
   const opened = opening.move();

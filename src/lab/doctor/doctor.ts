@@ -1,6 +1,6 @@
 // Checks whether drills can run on this machine, and says how to fix problems. Downloads and keeps nothing.
 import { platform } from 'node:os';
-import { previewEngine } from '../choose-engine.ts';
+import { judgeEngine } from '../choose-engine.ts';
 import { namedEngine, isEmbedded } from '../engine/contexts.ts';
 import { findEngine } from '../engine/endpoint.ts';
 import { isForbidden } from '../engine/reach.ts';
@@ -46,7 +46,7 @@ async function checkLab(option: string | undefined): Promise<LabRows> {
     // Who may not ask an engine is not root, and has no use for the embedded lab.
     return found.tried.some(isForbidden) ? { deciding: rows, kernel: thisKernel } : embedded(rows);
   }
-  const choice = await previewEngine(option);
+  const choice = await judgeEngine(found.host, option);
   if (choice.kind === 'embedded') return embedded(choice.insteadOf ? [replacedRow(choice.insteadOf)] : []);
   // The check of another machine's kernel would start a container there.
   if (choice.kind === 'refused') return { deciding: [refusedRow(choice)], kernel: [] };
