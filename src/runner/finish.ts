@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
-import { hasEvidence, hasPage, type RunObserver } from '../records/nights/observer.ts';
+import { hasCompleteEvidence, hasPage, type RunObserver } from '../records/nights/observer.ts';
 import type { Run } from '../pipeline/report/schema.ts';
 import { JOURNAL_FILE, readRunReport } from '../pipeline/report/write.ts';
 import { explainBreakdown } from '../support/breakdown.ts';
@@ -40,7 +40,7 @@ export async function finishRun(ending: EndingRun, error?: unknown): Promise<num
   if (error !== undefined) return exitCodeOf(error);
   // A night that nobody can look at, or prove, is no good night. An upgrade rehearsal has no evidence.
   const { directory, images } = ending.run;
-  const isRecorded = hasPage(directory) && (images !== undefined || hasEvidence(directory));
+  const isRecorded = hasPage(directory) && (images !== undefined || hasCompleteEvidence(directory));
   if (report.exitCode === 0 && !isRecorded) return EXIT.inconclusive;
   const fails = observers.map((observer) => observer.fails?.(report) ?? false);
   return report.exitCode === 0 && fails.includes(true) ? EXIT.finding : report.exitCode;

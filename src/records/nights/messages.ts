@@ -7,7 +7,7 @@ import { endMessage, failedMessage, type Message, startMessage } from './notify/
 import { deliver, describeDelivery, type Recipients } from './notify/notify.ts';
 import { recordDeliveries } from './notify/record.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
-import { hasEvidence, hasPage, type RunObserver } from './observer.ts';
+import { hasCompleteEvidence, hasPage, type RunObserver } from './observer.ts';
 import { detectTrigger } from './trigger.ts';
 
 interface MessageOptions {
@@ -36,7 +36,7 @@ export function informPeople(
     async ended(report) {
       const message = endMessage(facts, basename(directory), report, previous);
       if (!hasPage(directory)) await send(without('report', message, readUnreported(directory)));
-      else await send(hasEvidence(directory) ? message : without('evidence', message));
+      else await send(hasCompleteEvidence(directory) ? message : without('evidence', message));
     },
     failed: (error, code) => send(failedMessage(facts, reasonOf(error), code)),
   };

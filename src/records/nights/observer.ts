@@ -21,7 +21,7 @@ export interface RunObserver {
 export const hasPage = (directory: string): boolean => existsSync(join(directory, 'index.html'));
 
 /** Whether a run has its plan and its statement, signed or not. */
-export function hasEvidence(directory: string): boolean {
+export function hasCompleteEvidence(directory: string): boolean {
   const has = (file: string): boolean =>
     statSync(join(directory, file), { throwIfNoEntry: false })?.isFile() ?? false;
   return has(PLAN_FILE) && (has(BUNDLE_FILE) || has(STATEMENT_FILE));

@@ -23,7 +23,7 @@ export function readReports(target: string) {
   const single = isRun(directory);
   const home = single ? dirname(directory) : directory;
   const all = statSync(home, { throwIfNoEntry: false })?.isDirectory() ? listDirectories(home) : [];
-  const folders = all.filter((name) => hasEvidence(join(home, name)));
+  const folders = all.filter((name) => hasAnyEvidenceFile(join(home, name)));
   if (!single && folders.length === 0 && !existsSync(join(home, LEDGER_FILE)))
     throw usage(
       `"${target}" is neither the directory of a run nor a reports directory`,
@@ -75,11 +75,11 @@ function nameAsRecorded(run: StoredRun, known: ReadonlySet<string>): StoredRun {
   return { ...run, name: statement?.predicate.identity.directory ?? plan?.directory ?? name };
 }
 
-const hasEvidence = (directory: string): boolean =>
+const hasAnyEvidenceFile = (directory: string): boolean =>
   [BUNDLE_FILE, STATEMENT_FILE, PLAN_FILE, ATTESTATIONS].some((name) => existsSync(join(directory, name)));
 
 const isRun = (directory: string): boolean =>
-  hasEvidence(directory) || existsSync(join(directory, 'run.json'));
+  hasAnyEvidenceFile(directory) || existsSync(join(directory, 'run.json'));
 
 /** Directories, not links: `latest` points at one that is listed anyway. */
 const listDirectories = (home: string): string[] =>
