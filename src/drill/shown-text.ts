@@ -1,8 +1,8 @@
 // What reports show of the texts that people write, without passwords and names of customers: of an expectation all up to the first value, of
 // a drill file its fields.
 import { readFile } from 'node:fs/promises';
+import { isOlderNameOfKeyed, isOlderNameOfPlain } from '../formats/expectation-names.ts';
 import { DrillError, reworded } from '../support/errors.ts';
-import { escapeRegExp } from '../support/escape-reg-exp.ts';
 import { digestKeyId, KEY_ID_DIGITS, keyedDigest } from '../support/keyed-digest.ts';
 import { sha256 } from '../support/sha256.ts';
 import { salvageYaml, yamlLine } from '../support/yaml.ts';
@@ -32,15 +32,12 @@ const SHOWN = {
   value: /^/,
 };
 
-/** With four, as earlier versions had them, a weaker question with the same digits is found in a second. */
+/** With few digits, somebody could search for a weaker expectation that has the same digest. */
 const DIGITS = 16;
 
-/** Matches what `shown` puts in place of a value: a digest, then the id of its key. Stored names may have a plain digest. */
+/** Matches what `shown` puts in place of a value: a digest, then the id of its key. A plain digest has no id. */
 export const HASHED_VALUE = new RegExp(String.raw`…[\da-f]{${DIGITS}}(?:~[\da-f]{${KEY_ID_DIGITS}})?`, 'g');
 const KEY_ID = new RegExp(String.raw`(?<=…[\da-f]{${DIGITS}}~)[\da-f]{${KEY_ID_DIGITS}}`);
-const ANY_DIGEST = new RegExp(String.raw`${HASHED_VALUE.source}|…[\da-f]{4}`, 'g');
-/** A value as the first release repeated it. No name of today has one that starts like this. */
-const SPELLED_OUT = String.raw`(?:['?]|(?<=with )"|(?<=equal to )[^\d-])[^]*`;
 
 const plainDigests = new Map<string, string>();
 
@@ -60,47 +57,11 @@ export const withPlainDigests = (name: string): string =>
 /** Whether two checks ask the same. If their digests have different keys, only what their names show can be compared. */
 export function isShownAs(today: string, earlier: string): boolean {
   const [key] = KEY_ID.exec(today) ?? [];
-  if (key === undefined) return isPlainlyShownAs(today, earlier);
+  if (key === undefined) return today === earlier || isOlderNameOfPlain(today, earlier);
   if (key === KEY_ID.exec(earlier)?.[0]) return today === earlier;
-  if (!earlier.includes('…'))
-    return new RegExp(`^${today.split(HASHED_VALUE).map(escapeRegExp).join(SPELLED_OUT)}$`).test(earlier);
-  const bare = (name: string, digests: RegExp): string => name.replaceAll(digests, '…');
-  if (bare(today, ANY_DIGEST) === bare(earlier, ANY_DIGEST)) return true;
-  // The digest of an address that is shown whole today can still be checked.
-  const ofValues = new RegExp(`(?<= )(?:${ANY_DIGEST.source})`, 'g');
-  return isPlainlyShownAs(bare(today, ofValues), bare(earlier, ofValues));
+  const bare = (name: string): string => name.replaceAll(HASHED_VALUE, '…');
+  return bare(today) === bare(earlier) || isOlderNameOfKeyed(today, earlier);
 }
-
-/** Whether a check with this name asks what one of an earlier version did, which had fewer digits, repeated the texts, or left out more of an address. */
-function isPlainlyShownAs(today: string, earlier: string): boolean {
-  const name = today.replaceAll(/(?<=…[\da-f]{4})[\da-f]{12}/g, '');
-  if (earlier === today || earlier === name) return true;
-  const [, digits = '', rest = ''] = /^[^…]*…([\da-f]{4})( (?:answers|accepts) .*)$/s.exec(earlier) ?? [];
-  if (digits !== '' && name.endsWith(rest))
-    return sha256(name.slice(0, name.length - rest.length)).startsWith(digits);
-  return !earlier.includes('…') && isSpelledOut(today, earlier);
-}
-
-/** Whether `full` is `name` with each digest replaced by the text that it stands for. */
-function isSpelledOut(name: string, full: string): boolean {
-  const [, before = '', digits, after = ''] = /^([^…]*)…([\da-f]{16}|[\da-f]{4})(.*)$/s.exec(name) ?? [];
-  if (digits === undefined) return name === full;
-  if (!full.startsWith(before)) return false;
-  const [next = ''] = after.split('…');
-  const ends = Array.from({ length: full.length - before.length }, (_, index) => full.length - index);
-  return ends.some(
-    (end) =>
-      full.startsWith(next, end) &&
-      isSpelledOut(after, full.slice(end)) &&
-      listOriginals(before, full.slice(before.length, end)).some((text) => sha256(text).startsWith(digits)),
-  );
-}
-
-/** Returns the texts that a digest may be of: it also covers the visible start of the text, and not the quotes around a value. */
-const listOriginals = (before: string, hidden: string): string[] => [
-  hidden.replace(/^"(.*)"$/s, '$1'),
-  ...Array.from({ length: before.length + 1 }, (_, start) => before.slice(start) + hidden),
-];
 
 /** Returns the error without the words of a text that are not shown of it: some servers and programs repeat them. */
 export function withoutTyped(error: unknown, text: string, kind: keyof typeof SHOWN = 'sql'): unknown {

@@ -97,7 +97,7 @@ export interface Change extends Loss {
   readonly because?: string;
 }
 
-/** A loss that somebody has explained. One with neither `once` nor `recurring` is from 0.4.0 or earlier, and covers up to twice the loss. */
+/** A loss that somebody has explained. Without `once` and `recurring`, it covers more: see formats/wide-acceptances.ts. */
 export const Accepted = z.object({
   /** The service or volume, as in the compose file. */
   of: z.string(),
@@ -140,5 +140,5 @@ export const Comparison = z.object({
 });
 export type Comparison = Fact<typeof Comparison>;
 
-/** Whether it is a table in which TimescaleDB keeps a part of another one. Backup jobs count these, and earlier drills did. */
+/** Whether it is a table in which TimescaleDB keeps a part of another one. Counts files and the history may list these. */
 export const isChunk = (name: string): boolean => name.includes('_timescaledb_internal.');

@@ -1,23 +1,21 @@
 // The intent log, a file next to the swarm directory: the operation in progress, so that the next command can undo one that was
 // killed half-way, and which backup was restored last.
 import { z } from 'zod';
+import { parseIntentLog } from '../formats/swarm/intent-log.ts';
+import { pinnedServicesSchema } from '../formats/swarm/pins.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
 import { ownerOf } from '../support/owner.ts';
 import type { DataRoot } from './engine/manager.ts';
-import { pinSchema } from './file/manifest.ts';
 import { SWARM } from './file/node-key.ts';
 
 export const INTENT_LOG = 'swarm-drill.json';
-
-/** What the first version of the file called its fields: a killed program of that version may have left one. */
-const RENAMED: Record<string, string> = { doing: 'operation', aside: 'previous', coming: 'staging' };
 
 /** What has to run again when the engine was stopped. */
 const runningSchema = z.object({
   /** Those that are not tasks, the oldest first. */
   containers: z.array(z.object({ id: z.string(), name: z.string() })),
-  /** Only a backup of an earlier version has listed some, and pinned those with data to their node. */
-  services: z.array(z.object({ id: z.string(), name: z.string(), pin: pinSchema.optional() })),
+  /** Those that have to be unpinned. */
+  services: pinnedServicesSchema.optional(),
 });
 
 /** `engine`: whether the engine may be stopped, or may run on a directory that is not to stay. */
@@ -61,7 +59,7 @@ export async function readIntentLog(root: DataRoot): Promise<IntentLog> {
   const text = await root.read(INTENT_LOG);
   if (text === undefined) return {};
   try {
-    return intentLogSchema.parse(JSON.parse(text, renameFields));
+    return intentLogSchema.parse(parseIntentLog(text));
   } catch (cause) {
     throw new DrillError(`${root.path}/${INTENT_LOG} is damaged: ${reasonOf(cause)}`, {
       code: 'intent-log-damaged',
@@ -69,11 +67,6 @@ export async function readIntentLog(root: DataRoot): Promise<IntentLog> {
       hint: `A backup or restore may have been interrupted: swarm-drill records their progress in this file. Check that Docker runs and that ${root.path}/${SWARM} holds the swarm state that you want, then remove the damaged file.`,
     });
   }
-}
-
-function renameFields(_key: string, value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [RENAMED[name] ?? name, field]));
 }
 
 /** Records the operation that is about to begin or, without one, that it is complete. */

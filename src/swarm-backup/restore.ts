@@ -226,7 +226,7 @@ function newOperation(containers: Container[]): RestoreOperation {
     engine: false,
     previous: `${SWARM}.previous-${stamp}`,
     staging: `${SWARM}.staging-${stamp}`,
-    running: { containers, services: [] },
+    running: { containers },
   };
 }
 

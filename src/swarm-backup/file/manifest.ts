@@ -1,5 +1,6 @@
 // The manifest, the first entry of a swarm file: which swarm it is, what it contained, and every file with its hash.
 import { z } from 'zod';
+import { pinnedServicesSchema } from '../../formats/swarm/pins.ts';
 import { ENGINE_STATE, NODE_CERTIFICATE, NODE_KEY, SWARM } from './node-key.ts';
 import { configNetworkSchema } from './config-networks.ts';
 
@@ -13,13 +14,6 @@ export const isPathBelow = (path: string, top: string): boolean =>
   !path.split('/').some((part) => part === '' || part === '.' || part === '..');
 
 const named = z.object({ id: z.string().min(1), name: z.string() });
-
-/** How an earlier version kept a service at its data while the engine was stopped: what it added to the placement. */
-export const pinSchema = z.object({
-  constraints: z.array(z.string()),
-  /** The limit of tasks per node while it is pinned, and its own; 0 for none. */
-  perNode: z.object({ pinned: z.int(), own: z.int() }).optional(),
-});
 
 const file = z.object({
   path: z.string().refine((path) => isPathBelow(path, SWARM), `expected a path below ${SWARM}/`),
@@ -53,7 +47,7 @@ export const manifestSchema = z.object({
     autolock: z.boolean(),
     managers: z.int().min(1),
   }),
-  /** Every raft entry up to this index is in the copy. Absent in some older files. */
+  /** Every raft entry up to this index is in the copy. */
   raftIndex: z.int().min(1).optional(),
   node: z.object({
     id: z.string().min(1),
@@ -81,13 +75,13 @@ export const manifestSchema = z.object({
     secrets: z.array(named),
     configs: z.array(named),
   }),
-  /** Services that are pinned to this node in the copy. Only in files of versions that stopped the engine. */
-  pinned: z.array(z.object({ id: z.string().min(1), name: z.string(), pin: pinSchema })).optional(),
-  /** For each service, how many tasks ran in the swarm, and the ids of those on this node: a restore compares with it. Absent in older files. */
+  /** Services that are pinned to this node in the copy. The restore unpins them. */
+  pinned: pinnedServicesSchema.optional(),
+  /** For each service, how many tasks ran in the swarm, and the ids of those on this node: a restore compares with it. */
   running: z
     .array(z.object({ id: z.string().min(1), running: z.int().min(0), tasks: z.array(z.string()) }))
     .optional(),
-  /** What networks of the swarm need on each node. Absent in older files. */
+  /** What networks of the swarm need on each node. */
   configNetworks: z.array(configNetworkSchema).optional(),
   files: z.array(file).min(1),
 });

@@ -73,7 +73,7 @@ async function readNow(engine: Engine, { node, running }: Manifest): Promise<Now
     isThere: ({ ID, NodeID = '' }) => ready.has(NodeID) && (NodeID !== node.id || here.has(ID)),
     services: all.map((progress) => {
       const { service, desired, finished } = progress;
-      // An older file does not say what ran.
+      // If the file does not say what ran, all desired tasks are expected.
       const before = running?.find(({ id }) => id === service.ID) ?? { running: desired, tasks: [] };
       const places =
         service.Spec.Mode?.Replicated?.Replicas ?? (isJob(service) ? desired : desired + finished.length);

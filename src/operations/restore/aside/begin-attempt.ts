@@ -24,7 +24,7 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
     ? RestoreRecord.parse(seen.record)
     : { ...helper.record, filled: filledExcept(seen.lastFilled, seen.places) };
   const earlier: Attempt[] = [];
-  for (const one of before.attempts) earlier.push(await adoptReleased(helper, one, seen));
+  for (const one of before.attempts) earlier.push(await journalAdopted(helper, one, seen));
   const containers = containersToStop(seen).map((one) => describeStopped(job, scope, one));
   const attempt: Attempt = {
     id,
@@ -71,8 +71,8 @@ function targetOf(
   };
 }
 
-/** Enters into the journal what 0.2.0 has set aside. It left anonymous volumes dangling, where `docker volume prune` deletes them. */
-async function adoptReleased(
+/** Enters `adopted` into the journal, and sets aside the dangling anonymous volumes, which `docker volume prune` would delete. */
+async function journalAdopted(
   helper: Helper,
   { adopted, ...attempt }: Attempt,
   seen: SeenMachine,

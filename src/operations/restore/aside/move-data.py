@@ -356,7 +356,7 @@ def clear(machine: Machine, args: argparse.Namespace) -> None:
 
 
 def adopt(machine: Machine, args: argparse.Namespace) -> None:
-    """Journals data that an earlier release has set aside."""
+    """Journals data that is already set aside."""
     if not machine.first_move(args.name, [args.attempt]):
         machine.save(Move(args.attempt, args.name, "", "", [], os.path.isfile(args.path), args.path, ""), "moved")
 

@@ -1,5 +1,6 @@
 // Reads what earlier restores have recorded on a machine.
 import { posix } from 'node:path';
+import { upgradeRecord } from '../../../formats/restore/record.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import { execInContainer } from '../../../lab/engine/process.ts';
 import { usage } from '../../../support/errors.ts';
@@ -9,8 +10,7 @@ import { stampOf } from '../../../swarm-backup/intent-log.ts';
 import { HOST } from './helper.ts';
 import { BOOT } from './look.ts';
 import { dockerOn, type Machine } from './machine.ts';
-import { type Filled, helperName, RECORD_FILE, RestoreRecord, stateDirectory } from './record.ts';
-import { migrateRecord } from './released-record.ts';
+import { type Filled, helperName, newRecord, RECORD_FILE, RestoreRecord, stateDirectory } from './record.ts';
 import { hasPath, runScript } from './run-script.ts';
 
 export interface FoundRecord extends RestoreRecord {
@@ -25,7 +25,7 @@ export interface Records {
   readonly unfinished: FoundRecord | undefined;
   /** Whether the last restore of this project has finished, and was not rolled back. */
   readonly isDone: boolean;
-  /** By project, all unfinished restores of this release. */
+  /** By project, all unfinished restores in the state directory. */
   readonly all: ReadonlyMap<string, FoundRecord>;
   /** By source, what that restore or one of another project has last filled since the machine started. */
   readonly filled: ReadonlyMap<string, Filled & { readonly subject: string }>;
@@ -62,7 +62,7 @@ export async function readRecords(machine: Machine): Promise<Records> {
     all.set(subject, { ...record, endedAt: touchedAt + TO_END, isInProduction });
   }
   return {
-    unfinished: all.get(machine.subject) ?? (await readReleased(machine)),
+    unfinished: all.get(machine.subject) ?? (await readFromVolume(machine)),
     isDone: own?.record?.stage === 'done',
     all,
     filled: new Map(filled),
@@ -102,14 +102,14 @@ function parse(printed: string) {
   return { now: Number(now), boot, files };
 }
 
-async function readReleased(machine: Machine): Promise<FoundRecord | undefined> {
+async function readFromVolume(machine: Machine): Promise<FoundRecord | undefined> {
   const volume = helperName(machine);
   if (!(await ignoreNotFound(machine.engine.volumes.inspect(volume)))) return undefined;
-  const [file] = parse(await print(machine, { '/records/released': volume })).files;
+  const [file] = parse(await print(machine, { '/records/volume': volume })).files;
   if (!file) return undefined;
-  const record = migrateRecord(file.stored, stampOf(new Date(file.touchedAt * 1000).toISOString()));
+  const record = upgradeRecord(file.stored, stampOf(new Date(file.touchedAt * 1000).toISOString()));
   if (!record) throw unreadable(machine, dockerOn(machine, 'volume', 'rm', volume));
-  return { ...record, endedAt: 0, isInProduction: record.pending.length === 0 };
+  return { ...newRecord(), ...record, endedAt: 0, isInProduction: record.pending.length === 0 };
 }
 
 const unreadable = ({ name }: Machine, removal: string): Error =>

@@ -29,7 +29,7 @@ export const plainTarget = (source: string): Cleared => ({
   labels: {},
 });
 
-export const Stopped = z.object({
+const Stopped = z.object({
   id: z.string(),
   name: z.string(),
   /** Its full name; empty for a container that the compose files don't define, which is stopped and stays. */
@@ -53,7 +53,7 @@ const Attempt = z.object({
   replaced: z.array(z.string()),
   containers: z.array(Stopped),
   targets: z.array(Cleared),
-  /** Only for an attempt of 0.2.0: by source, the volume or path to which it has set the data aside. */
+  /** By source, the volume or path of data that was set aside, and that the journal of moves does not have yet. */
   adopted: z.record(z.string(), z.string()).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
@@ -125,5 +125,5 @@ export const RECORD_FILE = 'record.json';
 export const stateDirectory = ({ info, subject }: Pick<Machine, 'info' | 'subject'>): string =>
   posix.join(info.DockerRootDir, 'swarm-drill', subject);
 
-/** The name of the helper container, and of the volume in which 0.2.0 kept its record. */
+/** The name of the helper container, and of the volume in which `upgradeRecord` may find a record. */
 export const helperName = ({ subject }: Pick<Machine, 'subject'>): string => `swarm-drill-restore-${subject}`;

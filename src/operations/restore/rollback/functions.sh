@@ -270,7 +270,7 @@ put_back() {
   data put-back --name="$1" --path="$path" "${@:2}"
 }
 
-# Also lists the images in which attempts of releases up to 0.4.0 have saved containers.
+# Also lists the images in which attempts have saved containers: see formats/restore/saved-images.ts.
 show_aside() {
   local id
   data show

@@ -2,11 +2,11 @@
 import { mkdir, mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { findLayerImage } from '../../../formats/restore/saved-images.ts';
 import { execInContainer } from '../../../lab/engine/process.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { createFile, replaceAtomically } from '../../../support/write-file.ts';
 import { listMoves } from '../aside/move-data.ts';
-import { findLayerImage } from '../aside/released-layers.ts';
 import { type Helper, HOST } from '../machine/helper.ts';
 import { stateDirectory } from '../machine/record.ts';
 import type { Task } from '../plan/missing-nodes.ts';

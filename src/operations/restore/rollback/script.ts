@@ -1,13 +1,13 @@
 // The text of the rollback script. It has no secret: Compose gets the drill's variables from `restore --print-env`.
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { LAYERS } from '../../../formats/restore/saved-images.ts';
 import { startConstraint } from '../../../lab/swarm/service/hold.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { commandLine, quoteForShell } from '../../../support/program/shell.ts';
 import { TRANSIENT } from '../aside/layers.ts';
 import { optionsOf, readProgram, toArguments } from '../aside/move-data.ts';
-import { LAYERS } from '../aside/released-layers.ts';
 import { overlayOf } from '../deploy/real-deployment.ts';
 import { typedCompose, typedDeploy } from '../deploy/users-docker.ts';
 import type { Helper } from '../machine/helper.ts';

@@ -1,15 +1,10 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
-import {
-  acceptCommand,
-  isFromRelease,
-  isOfPurges,
-  matchesPattern,
-  readAccepted,
-} from '../trends/accepted.ts';
+import { acceptCommand, isOfPurges, matchesPattern, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights, rememberCheckNight } from '../trends/check-nights.ts';
 import { contentsFile } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import { found } from '../../../drill/wording.ts';
+import { isWide } from '../../../formats/wide-acceptances.ts';
 import type { Exclusion, FindingFact, Observation } from '../../../model/check.ts';
 import type { Accepted } from '../../../model/contents.ts';
 import { type Finding as Coded, joinMessages, statementOf, wholeOf } from '../../../model/finding.ts';
@@ -26,8 +21,8 @@ export interface Finding extends Coded {
   readonly number: number;
   /** An acceptance of so many covers it. Default: `number`. */
   readonly coveredBy?: number;
-  /** The same for an acceptance of 0.4.0 or earlier, which covered more. Default: `coveredBy`. */
-  readonly coveredInRelease?: number;
+  /** The same for a wide acceptance: see `isWide`. Default: `coveredBy`. */
+  readonly coveredByWide?: number;
   /** Set for a table that may be a queue or a cache: an acceptance of its recurring purges confirms that. */
   readonly mayBeQueue?: boolean;
 }
@@ -126,11 +121,9 @@ export async function readPast(
 }
 
 function covers(consent: Accepted, finding: Finding): boolean {
-  const { thing, number, coveredBy = number, coveredInRelease = coveredBy } = finding;
+  const { thing, number, coveredBy = number, coveredByWide = coveredBy } = finding;
   if (consent.recurring !== undefined) return matchesPattern(consent.recurring, thing);
-  return (
-    consent.name === thing && (isFromRelease(consent) ? coveredInRelease : coveredBy) <= (consent.now ?? 0)
-  );
+  return consent.name === thing && (isWide(consent) ? coveredByWide : coveredBy) <= (consent.now ?? 0);
 }
 
 const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({

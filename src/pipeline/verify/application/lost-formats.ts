@@ -26,7 +26,7 @@ interface Baseline {
 
 const keyOf = (folder: string): string => `formats of ${folder}`;
 
-/** Reads `<recognised>;<random>;<replaced>;<tracked ids>;<lost ids>`. The history of older versions has none. */
+/** Reads `<recognised>;<random>;<replaced>;<tracked ids>;<lost ids>`. The first drill finds none. */
 export function readBaseline(usual: Usual, folder: string): Baseline {
   const [recognised = 0, random = 0, replaced = 0, tracked, lost] = usual[keyOf(folder)]?.split(';') ?? [];
   const ids = (text = ''): string[] => text.match(/[\da-f]{16}/g) ?? [];

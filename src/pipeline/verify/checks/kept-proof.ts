@@ -2,8 +2,10 @@
 // machines read it: nothing in it depends on the machine that wrote it.
 import { open } from 'node:fs/promises';
 import { posix, relative } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { isShownAs, withPlainDigests } from '../../../drill/shown-text.ts';
+import { isOlderProofOf } from '../../../formats/proof.ts';
 import { parseImageName } from '../../../lab/named/name.ts';
 import { besideDrill } from '../../../support/beside-drill.ts';
 import { utcNow } from '../../../support/clock.ts';
@@ -21,7 +23,7 @@ const Proof = z.object({
   proof: z.literal(1),
   /** SHA-256 of the drill and its compose files. */
   of: z.string(),
-  /** What else decides the answers, by service: see `digestOf`. Older versions wrote none. */
+  /** What else decides the answers, by service: see `digestOf`. */
   services: z.record(z.string(), z.string()).optional(),
   at: z.iso.datetime(),
   /** Names of the expectations that hold without any data. */
@@ -43,10 +45,9 @@ export async function readProof(
     .catch(() => undefined);
   if (!known) return undefined;
   const now = await digestsOf(restored, drillFile, withoutPasswords);
-  if (known.of === now.of && known.services && isSame(known.services, now.services)) return known.holds;
-  // A stored proof may have digests of the passwords too, or none of the services. It counts, and gets those of today.
-  const whole = await digestsOf(restored, drillFile, (text) => text);
-  if (known.of !== whole.of || (known.services && !isSame(known.services, whole.services))) return undefined;
+  if (known.of === now.of && known.services && isDeepStrictEqual(known.services, now.services ?? {}))
+    return known.holds;
+  if (!isOlderProofOf(known, await digestsOf(restored, drillFile, (text) => text))) return undefined;
   if (now.services) await write(restored, drillFile, { ...known, ...now });
   return known.holds;
 }
@@ -68,7 +69,7 @@ export async function keepProof(
     });
 }
 
-/** Whether a proof lists the expectation with this name. Older versions stored other names for the same expectation. */
+/** Whether a proof lists the expectation with this name. */
 export const isAmong = (name: string, holds: readonly string[]): boolean =>
   holds.some((stored) => isShownAs(withPlainDigests(name), withPlainDigests(stored)));
 
@@ -89,10 +90,6 @@ async function write(restored: RestoredStacks, drillFile: string, proof: Proof):
     () => undefined,
   );
 }
-
-const isSame = (before: Digests, now: Digests = {}): boolean =>
-  Object.keys(before).length === Object.keys(now).length &&
-  Object.entries(before).every(([name, digest]) => now[name] === digest);
 
 /** Returns a text as it goes into a digest. @param name of its variable or file */
 type Mask = (text: string, name?: string) => string;

@@ -3,6 +3,7 @@ import { findingOfChange } from '../trends/change-finding.ts';
 import { compareWithProduction } from '../trends/production.ts';
 import type { Remembered } from '../trends/remembered.ts';
 import { BECAUSE } from '../trends/wording/because.ts';
+import { leastToCover } from '../../../formats/wide-acceptances.ts';
 import type { Change, Contents } from '../../../model/contents.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
@@ -76,7 +77,7 @@ function findMissing(pair: DatabasePair, history: readonly Contents[]): Finding[
 
 const wholeLoss = (thing: string, loss: Worded): Finding => ({ ...loss, thing, is: 'fault', number: 1 });
 
-/** What is accepted is the missing share in percent, so an excluded table may grow. With an acceptance of 0.4.0, that share may double. */
+/** What is accepted is the missing share in percent, so an excluded table may grow. */
 function toFinding(server: string, change: Change, now: Contents): Finding {
   const percent = change.before ? 100 * (1 - (change.now ?? 0) / change.before) : 100;
   return {
@@ -86,7 +87,7 @@ function toFinding(server: string, change: Change, now: Contents): Finding {
     number: percent,
     // An estimate drifts by a tenth.
     coveredBy: change.because === BECAUSE.unconfirmedEstimate ? percent - 10 : percent,
-    coveredInRelease: percent / 2,
+    coveredByWide: leastToCover(percent),
     mayBeQueue: change.because === BECAUSE.namedLikeQueue,
   };
 }

@@ -1,4 +1,5 @@
 // Turns the differences of a mount into findings. Names below its top directories are shown only on a terminal and with `--in-full`.
+import { leastToCover } from '../../../formats/wide-acceptances.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
 import { noteNames } from '../../../support/redaction/file-name.ts';
 import { sha256 } from '../../../support/sha256.ts';
@@ -111,14 +112,14 @@ function summarise(all: readonly Difference[], isOpen: (one: Difference) => bool
 
 const EXCLUSIONS: readonly Difference['cause'][] = ['directory', 'key', 'kind', 'symlink', 'type', 'access'];
 
-/** An acceptance covers as many files. One of 0.4.0 covers an exclusion of any size, and twice any other difference. */
+/** An acceptance covers as many files. */
 function identify({ cause, id, pattern, files }: Difference, mount: string): Omit<Finding, keyof Worded> {
   const hasPublicName = (cause === 'directory' || cause === 'key') && !pattern.includes('/');
   return {
     thing: hasPublicName ? inMount(mount, pattern) : `${mount}@${sha256(id).slice(0, 8)}`,
     is: cause === 'maybe-zeros' || cause === 'most' ? 'doubt' : 'fault',
     number: Math.max(1, files),
-    coveredInRelease: EXCLUSIONS.includes(cause) ? 1 : files / 2,
+    coveredByWide: leastToCover(files, { isExclusion: EXCLUSIONS.includes(cause) }),
   };
 }
 

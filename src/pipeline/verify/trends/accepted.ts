@@ -33,9 +33,6 @@ export async function writeAccepted(drillFile: string, changes: readonly Accepte
   await writeAtomically(acceptedFile(drillFile), `${text}\n`);
 }
 
-/** Whether 0.4.0 or an earlier version has stored it. It keeps the wider meaning that it had then. */
-export const isFromRelease = ({ once, recurring }: Accepted): boolean => !once && recurring === undefined;
-
 /** `*` stands for any text. */
 export const matchesPattern = (pattern: string, name: string): boolean =>
   new RegExp(`^${pattern.split('*').map(escapeRegExp).join('.*')}$`, 's').test(name);

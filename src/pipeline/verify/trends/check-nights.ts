@@ -56,7 +56,7 @@ export const asLoss = ({
 /** Marks the record of a check. */
 const NO_BACKUP = '';
 
-/** Released versions discard the whole file if one record lacks the fields of a backup. */
+/** The ledger has the digest of these records, so `verify` would report another shape as a changed history. */
 const toRecord = ({ checkedAt, usual, sound, open }: CheckNight): Contents => ({
   takenAt: checkedAt,
   backup: NO_BACKUP,

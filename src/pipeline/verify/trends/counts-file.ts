@@ -1,11 +1,10 @@
 // Counts that the backup job wrote down in production: lines with a number and the name of a table, or of a folder of a volume.
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { findCheckoutPath, withSlashAtTop } from '../../../formats/counts-lines.ts';
 import { type AmountKind, type Counted, isChunk } from '../../../model/contents.ts';
 import { usage } from '../../../support/errors.ts';
 import { decodeText } from '../../../support/read-text.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 
 /** What the file is called: the name of the dump, with this at its end. */
 export const COUNTS = '.counts';
@@ -62,11 +61,9 @@ export function parseCounts(
     .flatMap((line, index) => readLine(line, file, index + 1) ?? [])
     .filter(({ name }) => !isChunk(name));
   const names = namesOfVolumes(counting, lines);
-  const byTop = groupBy(lines, ({ name }) => name.replace(/^\.\//, '').replace(/\/.*/, ''));
   const counted = new Map<string, Partial<Record<AmountKind, Record<string, number>>>>();
   const dropped: number[] = [];
-  for (const line of lines) {
-    const { name, number, at } = line;
+  for (const { name, number, at } of withSlashAtTop(lines, counting.volumes)) {
     const add = (of: string, kind: AmountKind, thing: string): void => {
       const amounts = counted.get(of) ?? {};
       (amounts[kind] ??= {})[thing] = number;
@@ -75,23 +72,12 @@ export function parseCounts(
     const program = /^\((routines|triggers|events)\)$/.exec(name)?.[1];
     const [called = '', volume] = names.find(([one]) => `${name}/`.startsWith(`${one}/`)) ?? [];
     if (program !== undefined) add(counting.service, 'objects', program);
-    else if (isTable(line, byTop.get(name) ?? [], counting))
-      add(counting.service, 'tables', name.replace(/^public\./, ''));
+    else if (!name.includes('/')) add(counting.service, 'tables', name.replace(/^public\./, ''));
     else if (volume === undefined) dropped.push(at);
     else add(volume, 'folders', name.slice(called.length + 1) || '.');
   }
   const entries = [...counted].map(([of, amounts]) => [of, { amounts, flaws: {} }] as const);
   return { counted: Object.fromEntries(entries), dropped };
-}
-
-/**
- * A folder has a slash. But the lines of release 0.1.0 count the top of a volume without one.
- * @param namesakes all lines that begin with its name
- */
-function isTable({ name, hasColumns }: Line, namesakes: readonly Line[], { volumes }: Counting): boolean {
-  if (name.includes('/')) return false;
-  if (namesakes.some((one) => one.name.endsWith(`${name}/`) || (hasColumns && !one.hasColumns))) return true;
-  return !volumes.includes(name) && !namesakes.some((one) => one.name.includes('/'));
 }
 
 /** Returns each name that a line may begin with, and its volume. The longest comes first, since a folder may be mounted in another. */
@@ -107,13 +93,8 @@ function namesOfVolumes(
   const loose = own.flatMap(([name, volume]): (readonly [string, string])[] => {
     // `find .` begins each path with a dot.
     if (!name.startsWith('./')) return [[`./${name}`, volume]];
-    // The lines of release 0.1.0 have the path of the checkout in which `init` ran.
-    const inCheckout = new RegExp(`^/.*?${escapeRegExp(name.slice(1))}(?=(?:/[^/]*)?$)`);
-    const paths = new Set(lines.flatMap((line) => inCheckout.exec(line.name)?.[0] ?? []));
-    return [name.slice(2), ...(paths.size === 1 && !isCounted(volume) ? paths : [])].map((one) => [
-      one,
-      volume,
-    ]);
+    const path = isCounted(volume) ? undefined : findCheckoutPath(name, lines);
+    return [name.slice(2), ...(path === undefined ? [] : [path])].map((one) => [one, volume]);
   });
   return [...own, ...loose].sort(([a], [b]) => b.length - a.length);
 }

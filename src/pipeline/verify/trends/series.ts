@@ -1,6 +1,6 @@
 // What one number was in the backups before, such as the rows of a table, and whether tonight's number is a loss.
+import { allowsDouble } from '../../../formats/wide-acceptances.ts';
 import type { Accepted, AmountKind, Contents, Loss } from '../../../model/contents.ts';
-import { allowsDouble } from './standing.ts';
 import { BECAUSE } from './wording/because.ts';
 
 export interface Known extends Contents {

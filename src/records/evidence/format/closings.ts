@@ -1,4 +1,5 @@
 // Which findings of a run people have closed. Each is about one drill.
+import { nameClosedDrills } from '../../../formats/runs/ledger.ts';
 
 interface Judged {
   readonly drill: string;
@@ -6,21 +7,14 @@ interface Judged {
 }
 
 /**
- * @param closings the drill that each statement is about. In ledgers of older versions none is named: then there have to be as many
- * statements as drills that are left
+ * @param closings the drill that each statement is about, if the ledger names it
  * @param drills of the run. An inconclusive one is no finding, and a person can still say why it was, and when it recovered
  */
 export function listClosed(closings: readonly (string | undefined)[], drills: readonly Judged[]): string[] {
   const failed = failedIn(drills);
-  const rest = failed.filter((drill) => !closings.includes(drill));
-  const unnamed = closings.filter((drill) => drill === undefined).length;
-  const explained = drills.filter(
-    ({ drill, verdict }) => verdict === 'inconclusive' && closings.includes(drill),
-  );
-  return [
-    ...(rest.length <= unnamed ? failed : failed.filter((drill) => closings.includes(drill))),
-    ...explained.map(({ drill }) => drill),
-  ];
+  const closed = nameClosedDrills(closings, failed);
+  const inconclusive = drills.flatMap(({ drill, verdict }) => (verdict === 'inconclusive' ? drill : []));
+  return [...failed, ...inconclusive].filter((drill) => closed.includes(drill));
 }
 
 export const failedIn = (drills: readonly Judged[] = []): string[] =>

@@ -1,4 +1,5 @@
 // Whether each drill was compared with the list of earlier backups that the drill before it left. Without it, a loss is the new normal.
+import { compareFileDigests } from '../../../formats/runs/ledger.ts';
 import { FILES_HERE } from './files.ts';
 import type { EndEntry, LedgerEntry, StartEntry } from './ledger.ts';
 import type { PlanRecord } from './plan.ts';
@@ -28,7 +29,7 @@ const CHANGED = 'was compared with a list of earlier backups that had changed si
 
 /**
  * Goes by the order of the ledger: a run whose end was not pushed has left nothing to the next one.
- * @param plannedIn returns the drills in the plan of a run, where its files are here: entries of older versions have no lists
+ * @param plannedIn returns the drills in the plan of a run, where its files are here
  */
 export function findOtherLists(
   entries: readonly LedgerEntry[],
@@ -84,10 +85,9 @@ function compare(
     if (now === then || before.wasJoined) return undefined;
     return before.known.has(now) ? OLDER : CHANGED;
   }
-  // Older versions recorded the digest of the file, whose fields come back from a branch in another order.
   const planned = plannedIn(start.directory)?.find(({ name }) => name === drill);
-  if (!planned) return undefined;
-  if (planned.contents === undefined) return MISSING;
   const isOnBranch = [start, before.start].some(({ files = FILES_HERE }) => files !== FILES_HERE);
-  return isOnBranch || planned.contents === before.end.contents?.[before.drill] ? undefined : CHANGED;
+  const change =
+    planned && compareFileDigests(planned.contents, before.end.contents?.[before.drill], { isOnBranch });
+  return change && { missing: MISSING, changed: CHANGED }[change];
 }

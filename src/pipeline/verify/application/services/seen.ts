@@ -35,9 +35,9 @@ export const troubleOf = (toFinding: Trouble['toFinding']): Trouble => ({
 /** What earlier drills have seen of it. */
 export type Before = 'works' | 'fails' | 'unknown';
 
-/** Released versions have written both. */
+/** The history stores these texts. */
 const [RUNS, FAILS] = ['runs', 'fails'];
-/** Released versions read it as `FAILS`. */
+/** Each kind of failure begins with `FAILS`. */
 const FAILS_WITH_DATA = 'fails with data only';
 /** Another image may do better. */
 const failsAnyway = ({ image }: ServiceFacts): string =>

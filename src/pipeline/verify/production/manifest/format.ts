@@ -1,10 +1,11 @@
 // The manifest: what one Docker engine in production held just before its backup. It is a gzipped JSON array with one element per line,
 // so that `jq` can read it and a drill can stream it. The order is the header, then records, then the end. Files follow their mount.
 import { z } from 'zod';
+import { OLDER_MANIFEST_FORMATS } from '../../../../formats/manifest.ts';
 import type { Access } from '../../../../model/access.ts';
 import { count, type Fact } from '../../../../model/fact.ts';
 
-/** Format 1 has no symlinks, owners or `nonZero`. Its readers would take a symlink for a file. */
+/** Raise it for a change that a reader of this format would misread. */
 export const FORMAT = 2;
 
 const time = z.iso.datetime();
@@ -12,7 +13,7 @@ const time = z.iso.datetime();
 const unknown = z.string().optional();
 
 export const Header = z.object({
-  'swarm-drill-manifest': z.union([z.literal(1), z.literal(FORMAT)]),
+  'swarm-drill-manifest': z.literal([...OLDER_MANIFEST_FORMATS, FORMAT]),
   version: z.string(),
   startedAt: time,
   /** The host name of the engine. */

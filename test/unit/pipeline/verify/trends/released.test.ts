@@ -1,7 +1,8 @@
 // What a released version has kept of earlier backups, and what somebody has accepted: a loss would turn red again without them.
 import { writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { isFromRelease, readAccepted } from '../../../../../src/pipeline/verify/trends/accepted.ts';
+import { isWide } from '../../../../../src/formats/wide-acceptances.ts';
+import { readAccepted } from '../../../../../src/pipeline/verify/trends/accepted.ts';
 import { isAccepted } from '../../../../../src/pipeline/verify/trends/compare.ts';
 import { choosePart } from '../../../../../src/pipeline/verify/trends/parts/choose.ts';
 import { partsFile, readTurns } from '../../../../../src/pipeline/verify/trends/parts/memory.ts';
@@ -90,7 +91,7 @@ test('what was accepted with 3849aa63 covers the losses of that backup, and no o
   const accepted = await readAccepted(project.path('drills/shop.drill.yml'));
   const [before, damaged] = (await known())['db'] ?? [];
   if (!before || !damaged) throw new Error('the sample has no backups');
-  expect(accepted.map(isFromRelease)).toEqual([true, true]);
+  expect(accepted.map(isWide)).toEqual([true, true]);
   const losses = damaged.losses ?? [];
   expect(losses.filter((loss) => !isAccepted(accepted, loss, damaged))).toEqual([]);
   expect(losses.filter((loss) => isAccepted(accepted, loss, before))).toEqual([]);

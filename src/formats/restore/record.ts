@@ -1,6 +1,15 @@
-// Migrates the record of a restore that 0.2.0 began. It has no identities, so all that this restore wrote counts as the user's data.
+// Upgrades the record of a restore that 0.2.0 began. It has no identities, so all that this restore wrote counts as the user's data.
+// 0.2.0 kept it in a volume with the name of the helper container, and set data aside without a journal of moves: see `Attempt.adopted`.
 import { z } from 'zod';
-import { type Attempt, newRecord, plainTarget, type RestoreRecord, Stopped } from './record.ts';
+import type { Attempt, Cleared, RestoreRecord } from '../../operations/restore/machine/record.ts';
+
+const Stopped = z.object({
+  id: z.string(),
+  name: z.string(),
+  service: z.string(),
+  ran: z.boolean(),
+  unnamed: z.record(z.string(), z.string()),
+});
 
 const Kept = z.object({ source: z.string(), to: z.string(), isDone: z.boolean() });
 type Kept = z.infer<typeof Kept>;
@@ -15,7 +24,10 @@ const FirstVersion = z.object({
 });
 
 /** Returns undefined for anything but such a record. @param endedAt as the id of an attempt */
-export function migrateRecord(stored: unknown, endedAt: string): RestoreRecord | undefined {
+export function upgradeRecord(
+  stored: unknown,
+  endedAt: string,
+): Pick<RestoreRecord, 'homes' | 'attempts' | 'pending'> | undefined {
   const { data } = FirstVersion.safeParse(stored);
   if (!data) return undefined;
   const { places, homes, aside, earlier } = data;
@@ -32,12 +44,22 @@ export function migrateRecord(stored: unknown, endedAt: string): RestoreRecord |
       stopped: services,
       replaced: services,
       containers,
-      targets: [...new Set([...kept.map(({ source }) => source), ...places])].map(plainTarget),
+      targets: [...new Set([...kept.map(({ source }) => source), ...places])].map(wholeTarget),
       adopted: Object.fromEntries(kept.map(({ source, to }) => [source, to])),
     };
   });
-  return { ...newRecord(), homes, attempts, pending: data.stage === 'starting' ? [] : places };
+  return { homes, attempts, pending: data.stage === 'starting' ? [] : places };
 }
+
+/** 0.2.0 left nothing in place. */
+const wholeTarget = (source: string): Cleared => ({
+  source,
+  isFile: false,
+  isBeside: source.startsWith('/'),
+  keep: [],
+  committed: [],
+  labels: {},
+});
 
 /** 0.2.0 kept one list for all earlier runs. A source that comes again begins the next run. */
 function splitRounds(earlier: readonly Kept[]): Kept[][] {

@@ -1,14 +1,17 @@
 // The records of restores that released versions left on a machine.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { RestoreRecord } from '../../../../src/operations/restore/machine/record.ts';
-import { migrateRecord } from '../../../../src/operations/restore/machine/released-record.ts';
-import { released, releasedRecord } from '../../../support/released.ts';
+import { newRecord, RestoreRecord } from '../../../src/operations/restore/machine/record.ts';
+import { upgradeRecord } from '../../../src/formats/restore/record.ts';
+import { released, releasedRecord } from '../../support/released.ts';
 
 test.for(['filling', 'filling-after-set-aside', 'starting'])(
   'opens %s, and trusts none of its results',
   (name) => {
-    const { homes, claims, filled } = RestoreRecord.parse(migrateRecord(releasedRecord(name), 'then'));
+    const { homes, claims, filled } = RestoreRecord.parse({
+      ...newRecord(),
+      ...upgradeRecord(releasedRecord(name), 'then'),
+    });
     expect({ homes, claims, filled }).toEqual({ homes: releasedRecord(name).homes, claims: {}, filled: {} });
   },
 );
@@ -16,7 +19,7 @@ test.for(['filling', 'filling-after-set-aside', 'starting'])(
 test('keeps what each earlier run has set aside, the oldest first', () => {
   const record = releasedRecord('filling-after-set-aside');
   const earlier = ['first', 'second'].map((to) => ({ source: 'shop_db', to, isDone: true }));
-  const { attempts = [] } = migrateRecord({ ...record, earlier }, 'then') ?? {};
+  const { attempts = [] } = upgradeRecord({ ...record, earlier }, 'then') ?? {};
   expect(attempts.map(({ adopted }) => adopted?.['shop_db'])).toEqual([
     'first',
     'second',
@@ -26,7 +29,7 @@ test('keeps what each earlier run has set aside, the oldest first', () => {
 });
 
 test('refuses a record of another version', () => {
-  expect(migrateRecord({ ...releasedRecord('filling'), version: 3 }, 'then')).toBeUndefined();
+  expect(upgradeRecord({ ...releasedRecord('filling'), version: 3 }, 'then')).toBeUndefined();
 });
 
 test.for(

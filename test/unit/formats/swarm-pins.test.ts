@@ -1,7 +1,7 @@
 // The pin that a backup of an earlier version has left is taken away without a trace.
 import { expect, test } from 'vitest';
-import type { ServiceSpec } from '../../../../src/lab/engine/api.ts';
-import { withoutPin } from '../../../../src/swarm-backup/running/pin.ts';
+import type { ServiceSpec } from '../../../src/lab/engine/api.ts';
+import { withoutPin } from '../../../src/formats/swarm/pins.ts';
 
 const specOf = (Placement: ServiceSpec['TaskTemplate']['Placement'] = {}): ServiceSpec => ({
   Name: 'db',

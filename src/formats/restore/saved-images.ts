@@ -1,5 +1,5 @@
 // Up to 0.4.0, an attempt saved the files of a container as an image. The restore that it began may still be unfinished.
-import { sha256 } from '../../../support/sha256.ts';
+import { sha256 } from '../../support/sha256.ts';
 
 /** The repository of those images. */
 export const LAYERS = 'swarm-drill-aside';
