@@ -5,7 +5,7 @@ import { usage } from '../support/errors.ts';
 import { attachInFull } from '../support/redaction/in-full.ts';
 import { sha256 } from '../support/sha256.ts';
 import { hasStoredData, requireRun } from './current-run.ts';
-import { whatCame } from './what-came.ts';
+import { describeValue } from './describe-value.ts';
 
 /** File signatures in hex, by extension. Browsers return screenshots without a file name. */
 const SIGNATURES = { '.png': '89504e47', '.jpg': 'ffd8ff' };
@@ -21,7 +21,10 @@ const HINT =
 export async function attach(name: string, file: string | URL | Uint8Array): Promise<void> {
   const { journal, options } = requireRun('attach').run;
   if (typeof name !== 'string' || name.trim() === '')
-    throw usage(`attach: the first argument must be a name for the attachment, got ${whatCame(name)}`, HINT);
+    throw usage(
+      `attach: the first argument must be a name for the attachment, got ${describeValue(name)}`,
+      HINT,
+    );
   // Synchronous, so that a missing `await` loses nothing.
   const contents = file instanceof Uint8Array ? Buffer.from(file) : read(name, file);
   const extension = extensionOf(contents, file instanceof Uint8Array ? name : String(file));

@@ -1,4 +1,4 @@
-// What every drill says about itself, whatever its kind: its nodes, its objectives, and what it needs.
+// The settings that all kinds of drill share: nodes, objectives and requirements.
 import type { Method } from '../model/method.ts';
 import type { ReplacedImage } from '../model/upgrade.ts';
 import type { Tag } from './tags.ts';
@@ -16,14 +16,14 @@ export interface Objectives {
   readonly rpo?: Seconds;
 }
 
-/** What a drill compares with the other drills of its run: a row of the run's matrix. */
+/** The backup method that a drill evaluates. It becomes a row in the run's comparison matrix. */
 export interface Subject {
-  /** What is backed up, e.g. `volumes`; the rows of one kind are one table. */
+  /** What is backed up, e.g. `volumes`. Rows with the same value form one table. */
   readonly of: string;
   /** The row's columns: the aspects that this method is responsible for. Other aspects that the drill's checks see don't count for it. */
   readonly aspects: readonly Aspect[];
   readonly method: Pick<Method<never, never, unknown>, 'name' | 'loses' | 'limits'>;
-  /** Methods that this one does not work without: their time and bytes count in its row. Default none. */
+  /** Methods that this one depends on. Their time and bytes are added to its row. Default none. */
   readonly requires?: readonly Pick<Method<never, never, unknown>, 'name'>[];
 }
 
@@ -36,19 +36,22 @@ export interface CheckedNeed {
   readonly detail: string;
   /** What to do about it. */
   readonly fix?: string | undefined;
-  /** Whether a run says it, too, before it starts. Default: only `swarm-drill validate` does. */
+  /** Whether `run` also prints it before it starts. Default: only `swarm-drill validate` does. */
   readonly isNotice?: true;
 }
 
-/** The disk on which the lab would have its data. */
+/** The disk on which the lab would store its data. */
 export interface Room {
   /** In bytes. */
   readonly free: number;
-  /** Whether the lab is on a Docker engine, to which a part goes through a folder of this machine. */
+  /** Whether the lab is on a Docker engine. A `part` is then staged in a directory of this machine first. */
   readonly isStaged: boolean;
 }
 
-/** What a drill needs of the machine that it is started on: the job of a CI system has a checkout, and nothing else. */
+/**
+ * What a drill needs on the machine that starts it. A CI job has only a checkout, so `ci init` has to provide
+ * the rest.
+ */
 export interface MachineNeeds {
   /** Packages of Debian and Ubuntu with the programs that read its backups. */
   readonly packages: readonly string[];
@@ -56,21 +59,24 @@ export interface MachineNeeds {
   readonly files: readonly string[];
   /** Environment variables whose values it reads. */
   readonly variables: readonly string[];
-  /** Whether it reaches a store through SSH. */
+  /** Whether it reaches a backup repository through SSH. */
   readonly usesSsh: boolean;
-  /** Stores that are directories of the machine. */
+  /** Backup sources that are local directories. */
   readonly directories: readonly string[];
-  /** Whether commands of its author fetch the backups: nobody knows which programs they call. */
+  /** Whether the user's own commands fetch the backups. The programs that they need are unknown. */
   readonly hasFetch: boolean;
 }
 
-/** What every drill says about itself, and what it needs. */
+/** The settings that all kinds of drill share. */
 export interface Conditions {
   /** Names one of several drills of a file: `<file>.<variant>`. */
   readonly variant?: string;
-  /** @internal Selects it alone, where its own name is that of a file with several drills. */
+  /**
+   * @internal A name that selects only this drill. It is needed if the drill's name is also that of a file
+   * with several drills.
+   */
   readonly alias?: string;
-  /** Its name in earlier runs: their history and findings are its own. */
+  /** The drill's name in earlier runs. It inherits their history and findings. */
   readonly formerly?: string;
   /** How often it is meant to run: any of `smoke`, `nightly` and `weekly`. Default `['nightly']`. */
   readonly tags?: readonly Tag[];
@@ -81,40 +87,43 @@ export interface Conditions {
   readonly failure?: string;
   readonly topology: Topology;
   readonly objectives: Objectives;
-  /** What its backup is, what it restores of that, what does not run, and what it lets pass: evidence names a change of each. */
+  /**
+   * The drill's backup sources, restore targets, omitted services and exceptions. Evidence reports a change
+   * to any of them.
+   */
   readonly scope?: {
     readonly stores: string;
-    /** Id of the key of that digest, if it has one. */
+    /** The id of the key, if `stores` is a keyed digest. */
     readonly digestKey?: string | undefined;
     readonly leftOut: readonly string[];
     readonly restores: Readonly<Record<string, string>>;
     readonly excuses: readonly string[];
   };
-  /** The entries of which it restores only a part. */
+  /** The restore targets of which it restores only a part. */
   readonly inParts?: readonly string[];
-  /** Set if it restores a project of `docker compose`: its report then speaks of no swarm. */
+  /** Set if it restores a Compose project. Its report then does not mention a swarm. */
   readonly isProject?: true;
   /** @internal Set in an upgrade rehearsal. */
   readonly upgrade?: readonly ReplacedImage[];
   /** @internal Set if it restores dumps alone. */
   readonly hasNoApplication?: true;
-  /** @internal Set if it reads the backup when it is loaded: for its compose files, or for the version of a dump. */
+  /** @internal Set if loading the drill reads the backup, to get the compose files or the version of a dump. */
   readonly hasFilesInBackup?: true;
   /** @internal Set if `swarm-drill restore` does the same on a real engine. */
   readonly isRestorable?: true;
-  /** Returns a message with things called as the user's files call them. */
+  /** Replaces the lab's names in a message with the names in the user's files. */
   readonly inOwnWords?: (message: string) => string;
-  /** The procedure of the user's that it follows: the recorded plan says which one. */
+  /** The user's runbook, if the drill follows one. The recorded plan identifies it by this hash. */
   readonly runbook?: { readonly file: string; readonly sha256: string };
   /**
-   * Looks at what the drill needs from outside, without a lab and within seconds: a run begins with it.
-   * @returns what was found, a line each
-   * @param onFound gets what was found of a stored backup, which may be only a part
-   * @param room without it, disk space and time are not estimated: a run measures the disk itself
-   * @throws DrillError `usage` for a mistake of the person who wrote the drill
+   * Checks the drill's requirements before a run starts. It needs no lab, and takes seconds.
+   * @returns one result for each requirement
+   * @param onFound receives the stored backup that was found, which may be incomplete
+   * @param room without it, disk space and time are not estimated, because a run measures the disk itself
+   * @throws DrillError `usage` for a mistake in the drill
    */
   readonly check?: (onFound?: (found: unknown) => void, room?: Room) => Promise<readonly CheckedNeed[]>;
-  /** What it needs of the machine that it is started on, for those who write its jobs. Default: nothing. */
+  /** Returns what a generated CI job must provide. Default: nothing. */
   readonly ofMachine?: () => Promise<MachineNeeds>;
   /** Where the swarm takes the subnets of its overlay networks from. Default: Docker's own pool, 10.0.0.0/8. */
   readonly addressPool?: AddressPool;
@@ -122,7 +131,10 @@ export interface Conditions {
   readonly engineVersion?: EngineVersion;
   /** Engine versions of nodes that the drill starts through `site.withEngineVersion`. Default none. */
   readonly otherEngineVersions?: readonly EngineVersion[];
-  /** Images that the drill needs, in addition to those that nodes and helpers run: only these are pulled or built. Default: those of the file's only stack. */
+  /**
+   * The images to pull or build, in addition to those of nodes and helpers. Default: the images of the stack,
+   * if the file reads exactly one.
+   */
   readonly images?: readonly (ImageRecipe | NamedImage)[] | undefined;
 }
 

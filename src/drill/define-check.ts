@@ -16,7 +16,7 @@ export const check = (name: string, body: () => void | Promise<void>): Check => 
   observe: () => observeBody(name, body),
 });
 
-/** A verdict may quote only the difference, so that names the check. */
+/** The difference includes the name of the check, because a verdict may quote nothing else. */
 export const failedWith = (name: string, detail: string): Observation => ({
   compared: 1,
   differences: [`${name}: ${detail}`],
@@ -28,7 +28,7 @@ async function observeBody(name: string, body: () => unknown): Promise<Observati
     if ((await body()) === false) return failedWith(name, 'the function returned false');
     return { compared: 1, differences: [], detail: 'no assertion failed' };
   } catch (error) {
-    // The rule for the first request to the restored application applies to these requests too.
+    // Errors are classified like those of the first request to the restored application.
     if (blameFor(error, 'first-response') !== 'finding') throw error;
     return failedWith(name, reasonWithPlace(error));
   }

@@ -1,4 +1,4 @@
-// In words, how much of a backup its parts have restored: for checks, reports, `status` and evidence.
+// Describes how much of a backup the partial restores have covered, for checks, reports, `status` and evidence.
 import { type PartFact, RECENT_DAYS } from '../model/part.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { count } from '../support/count.ts';

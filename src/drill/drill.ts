@@ -32,7 +32,7 @@ export function drill<W extends Seeded, B, K extends Backups, S, R extends Resto
   const conditions: Partial<Conditions> = workload
     ? { ...plan, ...(topology && { topology }), images }
     : plan;
-  // The five types are the author's; the runner passes each function what the one before it returned.
+  // The five type parameters only help the author. The runner passes each phase the result of the previous one.
   return declare(title, file, conditions as Plan);
 }
 
@@ -57,7 +57,7 @@ export function callingFile(): string {
   return caller.startsWith('file:') ? fileURLToPath(caller) : caller;
 }
 
-/** The types say so, too, in a dozen errors of which none names the phase. */
+/** The type check also finds a missing phase, but reports it as a dozen errors that don't name it. */
 function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASES)[number], unknown>>): void {
   const missing = REQUIRED_PHASES.filter((phase) => typeof plan[phase] !== 'function');
   if (missing.length === 0) return;
@@ -82,7 +82,7 @@ function validate(name: string, plan: AnyPlan): void {
       'Add `objectives` to the object that you pass to `drill()`, e.g. `objectives: { rto: minutes(5), rpo: minutes(5) }`, or `objectives: {}` for none.',
     );
   const { managers, workers } = topology;
-  // The failures of a backup job drill have a further part for their node or target.
+  // The variant of a backup job drill may have a second part, which names the failed node or restore target.
   const parts = plan.kind === 'backup-job' ? variant?.split('.') : [variant ?? []].flat();
   if (parts?.some((part) => !/^[a-z0-9-]+$/.test(part)))
     throw usage(`\`variant\` may contain only lower-case letters, digits and "-", got "${variant}"`, hint);

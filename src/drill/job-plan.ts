@@ -1,4 +1,4 @@
-// The plan of a drill that tests a user's own backup job on fixtures. Each stage hands the runner what the next phase needs.
+// The plan of a drill that tests a user's own backup job on fixtures. Each function returns what the next phase needs.
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
 import type { Aftermath } from '../model/disaster.ts';
@@ -13,7 +13,7 @@ export interface OnSwarm {
   readonly swarm: Swarm;
 }
 
-/** S is the seeded stack, B its backup with the baseline, R the stack from the disaster on. */
+/** S is the seeded stack, B is its backup with the baseline, and R is the stack after the disaster. */
 export interface JobPlan<S = unknown, B = unknown, R extends OnSwarm = OnSwarm> extends Conditions {
   readonly kind: 'backup-job';
   readonly disaster?: DisasterFact | undefined;
@@ -21,7 +21,10 @@ export interface JobPlan<S = unknown, B = unknown, R extends OnSwarm = OnSwarm> 
   deploy(swarm: Swarm, scope: Scope): Promise<S>;
   /** Writes a marker into every volume and database. */
   write(seeded: S, id: string): Promise<void>;
-  /** Runs the job between two readings of the baseline. @param marker the last one that the backup must contain */
+  /**
+   * Runs the backup job, and records the baseline before and after it.
+   * @param marker the last one that the backup must contain
+   */
   runJob(seeded: S, marker: string): Promise<B>;
   /** Causes the failure. @param lastMarker the last one that surviving data must contain */
   cause(
@@ -29,9 +32,9 @@ export interface JobPlan<S = unknown, B = unknown, R extends OnSwarm = OnSwarm> 
     backup: B,
     context: { readonly recorder: RestoreRecorder; readonly lastMarker: string },
   ): Promise<Aftermath<R>>;
-  /** Recovers from it. Restored data is read before the application starts. */
+  /** Recovers from the failure. The restored data is read before the application starts. */
   recover(survivors: R): Promise<void>;
-  /** Resolves when the application answers, or will not. */
+  /** Resolves when the application answers, or when it is clear that it won't. */
   awaitAnswer(recovered: R): Promise<Answered>;
 }
 

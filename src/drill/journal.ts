@@ -11,7 +11,7 @@ import { rewordEvent } from './reword-event.ts';
 /** Each member of the union without `t`, which the journal adds. */
 type Untimed<E> = E extends unknown ? Omit<E, 't'> : never;
 
-/** A place in a journal. */
+/** A position in a journal. */
 export interface Mark {
   readonly lines: number;
   /** Seconds since the drill began. */
@@ -25,9 +25,9 @@ export class Journal implements TraceSink, Disposable {
   #began = monotonic();
   #lines = 0;
   #isClosed = false;
-  /** How many backups the drill has read from stores that others filled. */
+  /** How many existing backups the drill has read, as opposed to backups that it made. */
   storedBackupsRead = 0;
-  /** Changes the sentences of each event. */
+  /** Rewrites the texts of each event before it is written. */
   reword: ((text: string) => string) | undefined;
 
   /**
@@ -46,7 +46,7 @@ export class Journal implements TraceSink, Disposable {
     return monotonic() - this.#began;
   }
 
-  /** After the end of the drill this does nothing: a step that ran next to the one that failed may end later. */
+  /** Does nothing once the journal is closed: a step that ran in parallel with a failed one may outlive the drill. */
   write(event: Untimed<JournalEvent>): void {
     if (this.#isClosed) return;
     const timed = {
@@ -69,8 +69,8 @@ export class Journal implements TraceSink, Disposable {
   }
 
   /**
-   * Forgets what came after the mark. The time since then does not count.
-   * @param recordPlan writes the first line, which has the text of the drill, anew
+   * Truncates the journal to the mark, and resets its clock to that time.
+   * @param recordPlan rewrites the first line, because the drill's source in it may have changed
    */
   async goBackTo({ lines, t }: Mark, recordPlan: () => Promise<void>): Promise<void> {
     const kept = readFileSync(this.#path, 'utf8').split('\n').slice(1, lines);

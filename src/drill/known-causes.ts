@@ -1,32 +1,35 @@
-// Waits whose cause is known: what an engine logs of it, when it lasted, and where the cause is discussed upstream.
+// Recognises known Docker delays in an engine's log, with their duration and the upstream issue.
 import { roundToThousandths } from '../support/clock.ts';
 
-/** Why something waited, as a node's log shows it. Times in seconds since the drill began. */
+/** A known cause of a delay, found in a node's log. Times are in seconds since the drill began. */
 export interface KnownCause {
   readonly node: string;
   readonly name: string;
-  /** Of the issue upstream. */
+  /** The URL of the upstream issue. */
   readonly link: string;
   readonly from: number;
   readonly to: number;
 }
 
 interface Pattern {
-  /** With groups of `line`. */
+  /** `$1` stands for the first group of `line`. */
   readonly name: string;
   readonly link: string;
   readonly line: RegExp;
   /** A later line of the same log that ends the wait. Default: the line itself is its end. */
   readonly until?: RegExp;
-  /** How long before the line the wait began, at most; in seconds, or a group of `line`. Default: it begins with the line. */
+  /**
+   * The most seconds that the wait began before the line, or the group of `line` that has them. Default: it
+   * begins with the line.
+   */
   readonly before?: number | '$1';
 }
 
 /** Raft waits for 10 to 20 ticks of one second before it asks for an election. */
 const ELECTION_TIMEOUT = 20;
-/** NetworkDB's limit for the answer of a peer. */
+/** NetworkDB's timeout for the answer of a peer, in seconds. */
 const BULK_SYNC_LIMIT = 30;
-/** The engine's limit for the answer of a registry. */
+/** The engine's timeout for the answer of a registry, in seconds. */
 const REGISTRY_LIMIT = 15;
 
 const PATTERNS: readonly Pattern[] = [
@@ -67,7 +70,7 @@ const PATTERNS: readonly Pattern[] = [
 const LONGEST = 60;
 
 /**
- * Returns the known causes that a log shows; those that overlap are one.
+ * Returns the known causes in a log. Overlapping occurrences of a cause are merged.
  * @param toDrillTime turns a UTC time in milliseconds since 1970 into seconds since the drill began
  */
 export function findKnownCauses(

@@ -1,4 +1,4 @@
-// The parts of a drill to which a watched one can go back. Each begins with what the parts before it returned.
+// Splits a drill into parts and caches their results, so that `watch` can rerun it from any part.
 import { currentSignal, withSignal } from '../support/trace.ts';
 import type { Journal, Mark } from './journal.ts';
 
@@ -8,7 +8,7 @@ export type Part = (typeof PARTS)[number];
 
 interface Reached {
   readonly value: unknown;
-  /** Where the journal was then. */
+  /** The position of the journal at the end of the part. */
   readonly mark: Mark;
 }
 
@@ -17,12 +17,12 @@ export class Parts {
   readonly #reached = new Map<Part, Reached>();
   readonly #outlive: boolean;
 
-  /** @param options.outlive whether what a part has opened stays when a later one is stopped */
+  /** @param options.outlive whether a finished part's resources stay open when a later part is aborted */
   constructor({ outlive = false } = {}) {
     this.#outlive = outlive;
   }
 
-  /** Returns what this part has returned before, or else runs it. */
+  /** Returns the cached result of the part, or else runs it. */
   async reach<T>(part: Part, journal: Journal, run: () => Promise<T>): Promise<T> {
     const before = this.#reached.get(part);
     if (before) return before.value as T;
@@ -31,14 +31,15 @@ export class Parts {
     return value;
   }
 
-  /** Returns what the part has returned; undefined if the drill never came that far. */
+  /** Returns the cached result of the part; undefined if the part has not finished. */
   valueOf(part: Part): object | undefined {
     return this.#reached.get(part)?.value as object | undefined;
   }
 
   /**
-   * Forgets this part and those after it.
-   * @returns where the journal was before them; undefined if the drill never came that far, and has to begin anew
+   * Discards the results of this part and all later ones.
+   * @returns the position of the journal before the part; undefined if the drill did not get that far, and
+   * has to start again
    */
   goBackTo(part: Part): Mark | undefined {
     const at = PARTS.indexOf(part);
@@ -48,7 +49,7 @@ export class Parts {
   }
 }
 
-/** Runs `body` with a signal that follows the current one only until `body` has returned. */
+/** Runs `body` with its own abort signal. The current signal aborts it only while `body` is running. */
 async function withOwnSignal<T>(body: () => Promise<T>): Promise<T> {
   const outer = currentSignal();
   outer.throwIfAborted();

@@ -1,4 +1,5 @@
-// Selects the findings of an observation that its result may have. A drill's own check may wrap a built-in one, and change or hide its texts.
+// Selects the findings that a check's result may include. A user's check may wrap a built-in one and change
+// or hide its texts, so a finding is included only if the result still shows its text.
 import type { CheckResult, Observation } from '../model/check.ts';
 import { type Finding, Message, Reason, redactParams, wholeOf } from '../model/finding.ts';
 import { toReason } from '../model/observation.ts';
@@ -6,7 +7,7 @@ import { causesOf, DrillError } from '../support/errors.ts';
 
 type Published = Pick<CheckResult, 'reasons' | 'message'>;
 
-/** Returns the findings whose text the result shows, and the parts of its detail. */
+/** Returns the findings whose text the result shows, and its detail split into statement, cause and advice. */
 export function publishReasons(seen: Observation, result: CheckResult): Published {
   const { subject, detail, differences, findings, excluded, comparison } = result;
   const shown = stringsIn([detail, differences, findings, excluded, comparison]);

@@ -1,16 +1,16 @@
-// Reads what the function of a check returned. Its author may have written it without types: `'no rows'.split('|').map(Number)` is `[NaN]`, and
-// NaN differs from nothing. What can't be understood proves nothing, and the reason says what came.
+// Validates the result of a check's `observe` function. Untyped code can return nonsense, such as the NaN of
+// `Number('no rows')`. An invalid result is unproven, and the reason names the invalid value.
 import type { Observation } from '../model/check.ts';
 import { reasonOf } from '../support/errors.ts';
-import { whatCame } from './what-came.ts';
+import { describeValue } from './describe-value.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** @param returned of the types of `Observation`, if its author has kept to them */
+/** @param returned should be an `Observation`, but may be anything */
 export function readObservation(returned: unknown): Observation {
   if (!isObject(returned))
     return {
-      unproven: `its \`observe\` returned ${whatCame(returned)} (expected { compared, differences })`,
+      unproven: `its \`observe\` returned ${describeValue(returned)} (expected { compared, differences })`,
     };
   if ('unproven' in returned) {
     // A mistake in `excluded` must not replace the reason.
@@ -34,19 +34,19 @@ function readReason(reason: unknown): string {
 }
 
 function* mistakesIn({ compared, differences, mismatched, excluded, aspects }: Fields): Generator<string> {
-  // 0 is one: with differences, it says that all is missing.
+  // 0 is valid: together with differences, it means that everything is missing.
   if (!isCount(compared)) yield expected('a whole number above 0', '`compared`', compared);
   if (!Array.isArray(differences)) yield expected('a list', '`differences`', differences);
   else
     for (const difference of differences as unknown[])
-      if (!saysSomething(difference)) yield expected('a sentence', 'one of `differences`', difference);
+      if (!isDifference(difference)) yield expected('a sentence', 'one of `differences`', difference);
   if (mismatched !== undefined && !isCount(mismatched))
     yield expected('a whole number', '`mismatched`', mismatched);
   yield* mistakesInCounts('excluded', excluded, ['count']);
   yield* mistakesInCounts('aspects', aspects, ['compared', 'mismatched']);
 }
 
-/** @param list of objects that have these counts; it may be missing */
+/** @param list objects that must have these counts; it is optional */
 function* mistakesInCounts(field: string, list: unknown, counts: readonly string[]): Generator<string> {
   if (list === undefined) return;
   if (!Array.isArray(list)) yield expected('a list', `\`${field}\``, list);
@@ -59,14 +59,17 @@ function* mistakesInCounts(field: string, list: unknown, counts: readonly string
 }
 
 const expected = (what: string, field: string, value: unknown): string =>
-  `expected ${what} as ${field}, got ${whatCame(value)}`;
+  `expected ${what} as ${field}, got ${describeValue(value)}`;
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !('then' in value);
 
-/** Whether it tells of a difference: a number may be the id of a row, but `false` and NaN come from a mistake. */
-const saysSomething = (difference: unknown): boolean =>
+/**
+ * Whether the value can describe a difference. A number may be the id of a row, but `false` and NaN come from
+ * a bug.
+ */
+const isDifference = (difference: unknown): boolean =>
   typeof difference === 'string' ||
   (typeof difference === 'number' && !Number.isNaN(difference)) ||
   typeof difference === 'bigint' ||
@@ -75,5 +78,5 @@ const saysSomething = (difference: unknown): boolean =>
 
 function toText(value: unknown): string {
   if (value instanceof Error) return reasonOf(value);
-  return typeof value === 'string' ? value : whatCame(value);
+  return typeof value === 'string' ? value : describeValue(value);
 }

@@ -1,11 +1,12 @@
-// Gives the sentences of a journal the names of the user's files. What identifies a thing for later runs stays as it is.
+// Rewrites the texts of an event with the names from the user's files. Identifiers that later runs compare
+// stay unchanged.
 import { mapStrings, type Reason, rewordReason } from '../model/finding.ts';
 
 /** The fields that people read. */
 const SENTENCES =
   /^(?:name|claim|error|because|reason|detail|hint|differences|what|after|checkedBy|excluded|text|warnings)$/;
-/** What is in these is compared with earlier runs, or was typed. */
-const KEPT = /^(?:subject|accept|command)$/;
+/** These fields are compared with earlier runs, or are commands. */
+const UNCHANGED = /^(?:subject|accept|command)$/;
 
 export function rewordEvent<T extends { readonly event: string }>(
   event: T,
@@ -15,7 +16,7 @@ export function rewordEvent<T extends { readonly event: string }>(
     if (typeof value === 'string') return SENTENCES.test(field) ? reword(value) : value;
     if (field === 'reasons') return (value as Reason[]).map((one) => rewordReason(one, reword));
     if (field === 'message') return mapStrings(value, reword);
-    if (typeof value !== 'object' || value === null || KEPT.test(field)) return value;
+    if (typeof value !== 'object' || value === null || UNCHANGED.test(field)) return value;
     if (Array.isArray(value)) return value.map((one) => visit(one, field));
     return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, visit(one, name)]));
   };

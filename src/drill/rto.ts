@@ -4,7 +4,7 @@ import { withRtoDeadline } from '../support/poll.ts';
 import { scaled } from '../support/timeout-scale.ts';
 import { currentRun } from './current-run.ts';
 
-/** Takes the place of the RTO where there is none. */
+/** The timeout of a recovery without an RTO. */
 export const DEFAULT_LIMIT = minutes(10);
 
 /** The moment from which a service that is still starting counts as failed. */
@@ -17,24 +17,30 @@ export interface Deadline {
 
 /**
  * Returns `--rto`, or else the RTO of the running drill.
- * @param written `rto` of the drill file, for a real restore, which is no drill
+ * @param written `rto` of the drill file; it applies in a real restore, where no drill is running
  */
 export function effectiveRto(written?: Seconds): Seconds | undefined {
   const run = currentRun();
   return run ? (run.options.objectives.rto ?? run.drill.plan.objectives.rto) : written;
 }
 
-/** Call it right after the disaster. In what it runs, a wait for something that is still starting goes on until the RTO is over. */
+/**
+ * Call it right after the disaster. The returned function runs code whose waits for starting services last
+ * until the RTO expires.
+ */
 export function startRto(): <T>(body: () => Promise<T>) => Promise<T> {
   const rto = effectiveRto();
   const deadline = rto === undefined ? 0 : monotonic() + rto;
   return (body) => withRtoDeadline(deadline, body);
 }
 
-/** Returns how long one step of a recovery may take. The result is scaled already. */
+/** Returns the timeout for one step of a recovery. The timeout scale is already applied. */
 export const recoveryLimit = (written?: Seconds): Seconds => effectiveRto(written) ?? scaled(DEFAULT_LIMIT);
 
-/** As `recoveryLimit`, where a missed RTO is no reason to give up before the `usual` time. */
+/**
+ * Like `recoveryLimit`, but never shorter than `usual`. It is for steps that should finish even if they miss
+ * the RTO.
+ */
 export const patientLimit = (written?: Seconds, usual = DEFAULT_LIMIT): Seconds =>
   seconds(Math.max(effectiveRto(written) ?? 0, scaled(usual)));
 
@@ -45,8 +51,9 @@ export function defaultDeadline(startedAt: number): Deadline {
 }
 
 /**
- * Returns when the RTO is over. Like the RTA, it counts from the disaster. Before a disaster and in a real restore, it counts from `startedAt`.
- * @returns undefined if a check has failed: no service that starts later can change the verdict
+ * Returns when the RTO expires. Like the RTA, it counts from the disaster. Before a disaster and in a real
+ * restore, it counts from `startedAt`.
+ * @returns undefined if a check has failed, because waiting for a service can no longer change the verdict
  */
 export function recoveryDeadline(startedAt: number, written?: Seconds): Deadline | undefined {
   const journal = currentRun()?.journal;

@@ -28,11 +28,14 @@ const SHOWN_DIFFERENCES = 50;
 const observe = async (check: Check, isLast: boolean): Promise<Observation> =>
   check.observe({ isLast, ...(check.mustDiffer && { mustDiffer: true }) });
 
-/** For the checks of a stored backup, which say what they have found: one that ends with an error has found nothing. */
+/**
+ * For built-in checks of a stored backup. They return their findings, so `askOwn` decides whether an error
+ * blames the backup.
+ */
 export const observeOwn: typeof observe = (check, isLast) =>
   askOwn('make this check', () => observe(check, isLast));
 
-/** @param isLast whether nothing comes after it that needs the swarm */
+/** @param isLast whether the swarm is no longer needed after this check */
 export async function runCheck(check: Check, isLast = false, ask = observe): Promise<CheckResult> {
   const began = monotonic();
   const observation = await step(`${CHECK_STEP}${check.name}`, () =>
@@ -46,7 +49,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   const required = check.required && !('isOpen' in observation && observation.isOpen && !check.mustDiffer);
   const seen = withoutEmptyPass(observation);
   const result = resultOf(seen);
-  const [outcome, reasoned] = check.mustDiffer ? turnRound(result, seen) : [result, seen];
+  const [outcome, reasoned] = check.mustDiffer ? invert(result, seen) : [result, seen];
   // A drill's own check may have a `data` of another shape.
   const { data } = DataFact.safeParse(observation.data);
   const judged: CheckResult = {
@@ -74,16 +77,19 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
 export const withAdvice = ({ adviceIfUnproven: advice }: Check, seen: Observation): Observation =>
   advice === undefined ? seen : adviseOnDoubts(seen, advice);
 
-/** @throws any other error. In a built-in check, a failed assertion is a bug in a library. */
+/**
+ * Turns a failed assertion in a user's check into a failure.
+ * @throws any other error; in a built-in check, an assertion fails only for a bug in a library
+ */
 function failOnAssertion(check: Check, error: unknown): Observation {
   if (ruleOf(check) || !isAssertionFailure(error)) throw error;
   return failedWith(check.name, describeAssertion(error, { showsValues: !hasStoredData() }));
 }
 
-/** What can't be read because the restore is at fault, such as a damaged table, did not come back. */
+/** An error fails the check if the restore is at fault, as with a damaged table. Any other error leaves it unproven. */
 function observationOf(error: unknown, { mustDiffer = false }: Check): Observation {
   if (isUnasked(error)) return unproven(found('check-could-not-ask', { error: describeUnasked(error) }));
-  // Not where a failure is what the drill wants: it would pass for any reason.
+  // Not with `mustDiffer`, which would then pass on any error.
   if (blameFor(error, 'verify') === 'finding' && !mustDiffer)
     return failedBy(found('check-could-not-read', { error: reasonOf(error) }));
   return unproven(found('check-crashed', { error: reasonWithPlace(error), isTimeout: wasTooSlow(error) }));
@@ -92,7 +98,7 @@ function observationOf(error: unknown, { mustDiffer = false }: Check): Observati
 const failedBy = (fault: Finding, compared = 1): Observation =>
   observed({ compared, differences: [fault], detail: fault });
 
-/** Nothing compared is never a pass. */
+/** A check that compared nothing must not pass. */
 function withoutEmptyPass(seen: Observation): Observation {
   if ('unproven' in seen || seen.compared > 0 || seen.differences.length > 0 || seen.mismatched) return seen;
   const open = notChecked(found('nothing-to-compare'));
@@ -140,8 +146,11 @@ function resultOf(observation: Observation): Outcome {
   return { ...counts, result: 'pass', detail: detail ?? `${compared} compared, all equal` };
 }
 
-/** For a check that has to find differences. One that is unproven stays so. Also returns the observation that has its findings. */
-function turnRound(outcome: Outcome, observation: Observation): [Outcome, Observation] {
+/**
+ * Inverts the result for `mustDiffer`. An unproven check stays unproven. Also returns the observation with
+ * the matching findings.
+ */
+function invert(outcome: Outcome, observation: Observation): [Outcome, Observation] {
   const { result, compared, mismatched, differences } = outcome;
   if (result === 'unproven') return [outcome, observation];
   if (result === 'pass') {
@@ -149,7 +158,7 @@ function turnRound(outcome: Outcome, observation: Observation): [Outcome, Observ
     return [resultOf(equal), equal];
   }
   const first = differences[0] === undefined ? '' : `; first: ${differences[0]}`;
-  // Where all is missing, nothing may have been compared.
+  // If everything is missing, `compared` may be 0.
   const seen = Math.max(compared, mismatched);
   const detail = `${mismatched} of ${seen} differ, as they have to${first}`;
   return [{ result: 'pass', compared: seen, mismatched: 0, detail, differences: [] }, observation];

@@ -39,22 +39,22 @@ import { finishContinuousWrites, followSurvivors, startContinuousWrites } from '
 import { scaled, withScaleHint } from '../support/timeout-scale.ts';
 
 /**
- * Runs the drill to its end, also after a failure; all its facts are in `options.dir/journal.jsonl` then.
+ * Runs the drill to its end. All results, including a failure, are recorded in `options.dir/journal.jsonl`.
  * @throws only if the journal itself can't be written
  */
 export async function runDrill(drill: Drill, runtime: Runtime, options: RunOptions): Promise<void> {
   using journal = new Journal(options.dir);
   const utilization = performance.eventLoopUtilization();
   const begun = await beginRun(drill, runtime, options, journal);
-  // What is kept has to keep its data.
-  const ofSpare = new Scope();
-  const run = options.keep ? { ...begun, spare: openSpare(begun, ofSpare) } : begun;
+  // `--keep` must preserve the restored data, so destructive checks get a spare swarm.
+  const spareScope = new Scope();
+  const run = options.keep ? { ...begun, spare: openSpare(begun, spareScope) } : begun;
   using _watching = options.others?.subscribe((names) => journal.write({ event: 'others', names }));
   if (options.firstAttempt) journal.write({ event: 'repeated', ...options.firstAttempt });
   await withTrace(journal, run.options.signal, async () => {
     await runToEnd(run, new Parts(), () => recordPlan(run)).finally(() => run.guard[Symbol.dispose]());
     // A drill that was stopped is cleaned up too.
-    await withSignal(new AbortController().signal, () => tearDown(run, ofSpare));
+    await withSignal(new AbortController().signal, () => tearDown(run, spareScope));
   });
   journal.write({
     event: 'harness',
@@ -86,24 +86,30 @@ export async function beginRun(
 }
 
 /**
- * Runs what is left of the drill. Never rejects: a failure is recorded.
- * @param parts what has been reached already
+ * Runs the parts of the drill that have not finished yet. Never rejects: a failure is recorded.
+ * @param parts the results of the finished parts
  * @param begin writes the beginning of the journal
  */
 export const runToEnd = (run: RunContext, parts: Parts, begin: () => Promise<void>): Promise<void> =>
   withCurrentRun(run, () =>
-    Promise.race([begin().then(() => runParts(run, parts)), leaveWhenStopped(run.options.signal)]).catch(
+    Promise.race([begin().then(() => runParts(run, parts)), rejectWhenStopped(run.options.signal)]).catch(
       (error: unknown) => recordFailures(run, error),
     ),
   );
 
-/** What this program does ends with the signal. So long, it may take: a node that is being created has to be known to be removed. */
-const LEAVING = seconds(10);
+/**
+ * How long a stopped drill gets to finish its current operation. A node that is still being created would
+ * escape the clean-up.
+ */
+const STOP_GRACE_PERIOD = seconds(10);
 
-/** The drill's own code may wait for something that never ends, such as `sleep infinity` in a service. */
-async function leaveWhenStopped(signal: AbortSignal): Promise<never> {
+/**
+ * Rejects shortly after the abort. The drill's own code may ignore the signal and wait forever, e.g. for
+ * `sleep infinity` in a service.
+ */
+async function rejectWhenStopped(signal: AbortSignal): Promise<never> {
   if (!signal.aborted) await once(signal, 'abort');
-  await sleep(scaled(LEAVING) * 1000, undefined, { ref: false });
+  await sleep(scaled(STOP_GRACE_PERIOD) * 1000, undefined, { ref: false });
   throw signal.reason;
 }
 
@@ -116,13 +122,13 @@ async function runParts(run: RunContext, parts: Parts): Promise<void> {
   if (hasKind(run, 'stored-backup')) await runStoredPhases(run, parts);
   else if (hasKind(run, 'backup-job')) await runJobPhases(run, parts);
   else await runPhases(run as RunContext<Plan>, parts);
-  // Node.js tells of a rejection that nobody handled when everything else has been done.
+  // Node.js reports unhandled rejections only after the current turn of the event loop.
   await setImmediate();
   requireHandled(run);
   run.guard.signal.throwIfAborted();
 }
 
-/** The phases in their order. Each sees what it is handed here, and nothing else: `restore` gets neither the old swarm nor the baseline. */
+/** Runs the phases in order. Each sees only its arguments: `restore` gets neither the old swarm nor the baseline. */
 async function runPhases(run: RunContext<Plan>, parts: Parts): Promise<void> {
   const { journal } = run;
   const lost = await parts.reach('lab', journal, () => runUntilDisaster(run));
@@ -155,7 +161,7 @@ async function runUntilDisaster(run: RunContext<Plan>) {
   const survivors = await runDisaster(run, swarm);
   followSurvivors(run, continuous, survivors);
   await observeOutage(run, { survivors, baseline });
-  // They go on until the restored application has answered.
+  // The continuous writes go on until the restored application has answered.
   started.move();
   return {
     site,
@@ -174,9 +180,10 @@ async function runUntilDisaster(run: RunContext<Plan>) {
 async function recordFailures(run: RunContext, thrown: unknown): Promise<void> {
   const { signal, unhandled } = run.options;
   if (!signal.aborted) await run.guard.look();
-  // A program that was stopped with the drill may have failed first, with an exit code that explains nothing.
+  // Record the reason for the stop. A child process that was stopped too may have failed first, with a
+  // meaningless exit code.
   if (signal.aborted) return recordFailure(run, signal.reason);
-  // What nobody waited for may be why the rest failed.
+  // An unhandled error may be the cause of the thrown one.
   const before = unhandled?.first();
   if (before && before !== thrown) await recordFailure(run, before);
   await recordFailure(run, thrown);
@@ -185,20 +192,20 @@ async function recordFailures(run: RunContext, thrown: unknown): Promise<void> {
 async function recordFailure(run: RunContext, error: unknown): Promise<void> {
   const { drill, phase, runtime, options, guard } = run;
   const judged = explainFailure(error, phase, drill.file);
-  // An engine that shuts down first stops its containers, which the guard sees.
+  // An engine stops its containers when it shuts down, so the guard may fire before the engine is unreachable.
   const mayBeGone = !options.signal.aborted || (error === guard.signal.reason && !guard.isOutOfSpace);
   const isGone = mayBeGone && (await runtime.engineUnreachable()) !== undefined;
-  // An engine that went away proves nothing, and neither does a drill that was stopped.
+  // If the engine is gone or the drill was stopped, the failure says nothing about the backup.
   const isStopped = options.signal.aborted || isGone;
-  const told = isGone ? engineStopped() : judged.blame === 'harness' ? explainBreakdown(error) : error;
-  const failure = told === error ? judged : { ...judged, reason: reasonOf(told) };
-  const hint = !isStopped && wasTooSlow(told) ? withScaleHint(hintOf(told)) : hintOf(told);
+  const explained = isGone ? engineStopped() : judged.blame === 'harness' ? explainBreakdown(error) : error;
+  const failure = explained === error ? judged : { ...judged, reason: reasonOf(explained) };
+  const hint = !isStopped && wasTooSlow(explained) ? withScaleHint(hintOf(explained)) : hintOf(explained);
   run.journal.write({
     event: 'failed',
     phase,
     ...failure,
-    ...(told instanceof DrillError && { code: told.code }),
-    ...reasonsOfError(told, failure),
+    ...(explained instanceof DrillError && { code: explained.code }),
+    ...reasonsOfError(explained, failure),
     ...(isStopped && { blame: 'harness' }),
     detail: describeError(error),
     ...(hint !== undefined && { hint }),

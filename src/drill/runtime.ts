@@ -1,4 +1,4 @@
-// What a run needs from the other folders, handed in by the command line: the drill itself starts no engine and writes no report.
+// The dependencies that the runner injects into a drill. This folder starts no engine and writes no report itself.
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { Guard } from '../lab/guard/lab-guard.ts';
 import type { EngineVersion } from '../lab/lab.ts';
@@ -21,7 +21,10 @@ export interface Runtime {
   environment(): Promise<Environment>;
   /** Starts to watch the disks that a drill writes to. @param reports its report directory */
   openGuard(reports: string): Promise<Guard>;
-  /** Opens an empty site of the drill's own; its undo is registered in `scope` first. @param options.isSpare `--keep` does not keep it */
+  /**
+   * Opens an empty site for the drill, after registering its removal in `scope`.
+   * @param options.isSpare if true, `--keep` does not keep the site
+   */
   openSite(
     drill: string,
     scope: Scope,
@@ -40,44 +43,44 @@ export interface Runtime {
     options: Plan['vault'],
   ): Promise<Vault>;
   /**
-   * Records what swarm and vault consist of while both exist, and returns the checks of the vault that every drill makes after the
-   * restore without its author writing them. There are none if the drill kept no backup.
-   * @param canaries random text that was seeded in plain
+   * Records what the swarm and the vault consist of while both exist. Returns the checks of the vault, which
+   * every drill runs after the restore. There are none if the drill stored no backup.
+   * @param canaries random text that was seeded unencrypted
    */
   vaultChecks(vault: Vault, swarm: Swarm, canaries: readonly string[]): Promise<readonly Check[]>;
-  /** Names of what the lab holds of this drill now, by kind. */
+  /** Returns the names of the drill's Docker objects that still exist, by kind. */
   leftovers(drill: string): Promise<Readonly<Record<string, readonly string[]>>>;
   /** What the lab's engine has logged during this drill; undefined where its log can't be read. */
   engineLog(): Promise<string | undefined>;
   /** Why the lab's engine does not answer; undefined if it does. */
   engineUnreachable(): Promise<string | undefined>;
-  /** The command that removes what `--keep` leaves. */
+  /** The command that removes a lab that `--keep` has kept. */
   readonly removeCommand: string;
-  /** When that is removed by itself, in UTC. */
+  /** When a kept lab is removed automatically, in UTC. */
   readonly keptUntil: string;
-  /** The command that runs a program on a manager of what `--keep` leaves. Default: one that lists the nodes. */
+  /** Returns the command that runs a program on a manager of a kept lab. Default program: `sh`. */
   shellCommand(drill: string, program?: string): Promise<string>;
-  /** The command that opens the application of what `--keep` leaves for a browser. */
+  /** Returns the command that opens the application of a kept lab in a browser. */
   openCommand(drill: string): string;
 }
 
 export interface RunOptions {
   /** The drill's own report directory. */
   readonly dir: string;
-  /** The directory of all runs. Default: nothing is remembered of this one. */
+  /** The directory of all runs. Default: this run reads and writes no history. */
   readonly reports?: string | undefined;
   /** @internal In an upgrade rehearsal, the directory of the ordinary runs. It is only read. */
   readonly ordinaryRuns?: string | undefined;
-  /** Which of the stored backups is restored: a day, a moment, or a name in the store. Default: the newest. */
+  /** Selects the stored backup by a day, a time, or its name in the backup repository. Default: the newest. */
   readonly at?: string | undefined;
   /** @internal Whether the user named the dump on the command line. It may then have any age. */
   readonly isGivenDump?: boolean | undefined;
   readonly seed: string;
   readonly size: Size;
   readonly keep: boolean;
-  /** Of the nodes of drills whose plan names none. */
+  /** The engine version of the nodes, unless the plan sets one. */
   readonly engineVersion?: EngineVersion | undefined;
-  /** Override the plan's own. */
+  /** They override the objectives of the plan. */
   readonly objectives: Objectives;
   /** Ends the drill early, with logs, clean-up and report. */
   readonly signal: AbortSignal;
@@ -91,9 +94,9 @@ export interface RunOptions {
   readonly others?: OtherDrills | undefined;
   /** @internal Set if the drill is repeated alone. */
   readonly firstAttempt?: SlowAttempt | undefined;
-  /** Errors that nobody waits for; missing where they are not known. */
+  /** Undefined if the process does not track unhandled errors. */
   readonly unhandled?: UnhandledErrors | undefined;
-  /** Of drills with continuous writes. Default: two to five attempts per second, until 3 s after the first response. */
+  /** The timing of continuous writes. Default: two to five attempts per second, until 3 s after the first response. */
   readonly writing?: WritingTimes | undefined;
 }
 
@@ -103,7 +106,7 @@ export interface OtherDrills {
   subscribe(listener: (names: readonly string[]) => void): Disposable;
 }
 
-/** Errors in the drill's own code that none of its functions threw: of a promise without `await`, a timer, an event listener. */
+/** Errors in the drill's own code that no phase threw: from a promise without `await`, a timer or an event listener. */
 export interface UnhandledErrors {
   /** Returns the first of them; undefined if there is none. */
   first(): Error | undefined;
@@ -128,7 +131,7 @@ export interface RunContext<P extends AnyPlan = AnyPlan> {
   readonly logged: Set<string>;
   /** Known causes that are in the journal already. */
   readonly named: Set<string>;
-  /** Restores the stored backup on a swarm of its own, for checks that destroy what they look at. Default: they destroy what was restored. */
+  /** Restores the stored backup on a second swarm, for destructive checks. Default: they destroy the first restore. */
   readonly spare?: (found: unknown) => Promise<unknown>;
 }
 

@@ -1,4 +1,5 @@
-// The last lines of each service, for the file of `--in-full`. No report has them: they may be data.
+// Collects the last log lines of each service for `--in-full`. Reports omit them, because they may contain
+// production data.
 import { IN_FULL, noteInFull } from '../support/redaction/in-full.ts';
 import type { Node } from '../lab/swarm/node/node.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';

@@ -1,5 +1,5 @@
-// What reports show of the texts that people write, without passwords and names of customers: of an expectation all up to the first value, of
-// a drill file its fields.
+// Redacts the user's texts for reports, because they may contain passwords and names of customers. An
+// expectation is shown up to its first value, and a drill file without its values.
 import { readFile } from 'node:fs/promises';
 import { isOlderNameOfKeyed, isOlderNameOfPlain } from '../formats/expectation-names.ts';
 import { DrillError, reworded } from '../support/errors.ts';
@@ -10,24 +10,25 @@ import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
 import type { Drill } from './plan.ts';
 
 /**
- * A word, a number, a word with a number behind it, or a short mix of both: `v1`. A longer mix may be a token. There is one way to match each: with
- * several, a long path would take for ever.
+ * A harmless part of a path: a word, a number, a word followed by a number, or a short mix such as `v1`. A
+ * longer mix may be a token. Each part can match in only one way, which prevents catastrophic backtracking on
+ * long paths.
  */
 const PART = String.raw`(?=(?:\p{L}{1,24}|\d{1,14}|\p{L}{3,24}\d{1,8}|[\p{L}\d]{1,4})(?![\p{L}\d]))[\p{L}\d]+(?![\p{L}\d])`;
-/** What may be between them: names of files have spaces and brackets, and letters that are written as `%C3%A9`. */
+/** The separators between parts. File names have spaces, brackets and percent-encoded letters such as `%C3%A9`. */
 const BETWEEN = String.raw`[._~ %()@+,\-]*`;
 
 const SHOWN = {
-  /** Names of tables may be in quotes. A short number is nobody's. */
+  /** Table names may be quoted. A number of up to three digits identifies nobody. */
   sql: /^(?:(?<=\b(?:from|join)\s+(?:\w+\.)?)(?:["`]\w+["`]\.?)+|[a-z_]\w*|\d{1,3}(?!\w)|-(?!-)|\/(?!\*)|[^\w'"`$#/-])*/i,
-  /** Without an account in front of the host, what is like a token in the path, and all after it. */
+  /** Stops at credentials before the host, or at the first part of the path that looks like a token. */
   address: new RegExp(
     String.raw`^(?:(?:https?:\/\/)?[\w.\-]*(?::\d+)?(?=[\/?#]|$)(?:\/(?:${BETWEEN}${PART})*${BETWEEN}(?=[\/?#]|$))*)?`,
     'iu',
   ),
-  /** What a pattern adds to a volume: words, dates and short numbers. */
+  /** The pattern below a volume, as far as it consists of words, dates and short numbers. */
   files: /^(?:\/(?:[a-z*?._-]{0,24}|\w{1,3}|\d{4}(?:-\d\d){0,2})(?=\/|$))*/i,
-  /** The program. */
+  /** Only the program, without its arguments. */
   command: /^[\w./-]+(?:\s|$)/,
   value: /^/,
 };
@@ -41,7 +42,10 @@ const KEY_ID = new RegExp(String.raw`(?<=…[\da-f]{${DIGITS}}~)[\da-f]{${KEY_ID
 
 const plainDigests = new Map<string, string>();
 
-/** Returns the text. Digits of its keyed digest stand for what is left out: a change of it shows, and two expectations differ. */
+/**
+ * Returns the harmless start of the text. A keyed digest replaces the rest, so that changed or different
+ * expectations have different names.
+ */
 export function shown(kind: keyof typeof SHOWN, text: string): string {
   const [start = ''] = SHOWN[kind].exec(text) ?? [];
   if (start === text) return text;
@@ -50,7 +54,10 @@ export function shown(kind: keyof typeof SHOWN, text: string): string {
   return start + value;
 }
 
-/** Returns the name as it is on every machine. It confirms a guess, so it belongs only next to the drill file, which has the values. */
+/**
+ * Replaces the keyed digests with plain ones, which are the same on every machine. A plain digest confirms a
+ * guess, so store the result only next to the drill file, which has the values anyway.
+ */
 export const withPlainDigests = (name: string): string =>
   name.replaceAll(HASHED_VALUE, (value) => plainDigests.get(value) ?? value);
 
@@ -63,7 +70,7 @@ export function isShownAs(today: string, earlier: string): boolean {
   return bare(today) === bare(earlier) || isOlderNameOfKeyed(today, earlier);
 }
 
-/** Returns the error without the words of a text that are not shown of it: some servers and programs repeat them. */
+/** Removes the redacted words of `text` from the error's message. Some servers and programs repeat their input. */
 export function withoutTyped(error: unknown, text: string, kind: keyof typeof SHOWN = 'sql'): unknown {
   if (!(error instanceof DrillError)) return error;
   const start = shown(kind, text);
@@ -77,8 +84,8 @@ export function withoutTyped(error: unknown, text: string, kind: keyof typeof SH
 }
 
 /**
- * Returns the source of a drill that seeds its own data. Of one that restores a stored backup, it returns the fields with `…` for each text, and
- * the digest of the file: a change of what is left out shows, too.
+ * Returns the drill's source as the journal records it. If the source may contain secrets, as in a drill of a
+ * stored backup, each value is replaced by `…`. A digest of the file still reveals changes to these values.
  */
 export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'plan'>): Promise<string> {
   const text = await readFile(file, 'utf8');
@@ -100,7 +107,10 @@ const keyedHeader = (text: string): string =>
   `# HMAC-SHA-256 of the file, with key ${digestKeyId()}: ${keyedDigest(text)}`;
 const HEADER = /^# (?:HMAC-)?SHA-256 of the file(?:, with key (?<key>\w+))?: (?<digest>[0-9a-f]{64})\n/;
 
-/** As `readRecordedText`, of a text that was read before. @param isStored whether the drill restores a stored backup */
+/**
+ * Like `readRecordedText`, for a source that was already read.
+ * @param isStored whether the drill restores a stored backup
+ */
 export function recordedText(file: string, text: string, isStored: boolean, header = keyedHeader): string {
   const isYaml = !file.endsWith('.ts');
   if (!isYaml && !isStored && !/\bstoredBackup\(/.test(text) && !LITERAL_SECRET.test(text)) return text;
@@ -111,24 +121,24 @@ export function recordedText(file: string, text: string, isStored: boolean, head
   return [header(text), ...lines, ''].join('\n');
 }
 
-/** Returns the digest of the file, from what was recorded of it. */
+/** Returns the digest of the drill file, given its recorded text. */
 export const digestOfFile = (recorded: string): string =>
   HEADER.exec(recorded)?.groups?.['digest'] ?? sha256(recorded);
 
-/** Returns what can be compared of a recorded text with `other`: its digest only if both have the same key. */
+/** Prepares a recorded text for a comparison with `other`. Its digest is dropped if the two have different keys. */
 export const comparableText = (recorded: string, other: string): string =>
   HEADER.exec(recorded)?.groups?.['key'] === HEADER.exec(other)?.groups?.['key']
     ? recorded
     : recorded.replace(HEADER, '\n');
 
-/** @param all also leaves out numbers, which may be passwords among variables */
+/** @param all also hides numbers, because a numeric variable may be a password */
 function withoutTexts(value: unknown, all: boolean): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutTexts(one, all));
   if (typeof value !== 'object' || value === null) return all || typeof value === 'string' ? '…' : value;
   return Object.fromEntries(
     Object.entries(value).map(([name, one]) => [
       name,
-      // A whole header may stand where its name belongs.
+      // A user may have written a whole header, with its token, as a key.
       name === 'headers' ? '…' : withoutTexts(one, all || name === 'env' || name === 'value'),
     ]),
   );

@@ -7,7 +7,7 @@ import { enterPhase } from './phases.ts';
 import type { Conditions } from './conditions.ts';
 import type { RunContext, Runtime } from './runtime.ts';
 
-/** A runbook may use a swarm, whatever its compose files are. */
+/** A runbook may use Swarm commands even if its compose files are those of a Compose project. */
 export const needsSwarm = ({ isProject, runbook }: Conditions): boolean =>
   !isProject || runbook !== undefined;
 
@@ -15,9 +15,9 @@ export const startNodes = (runtime: Runtime, site: Site, plan: Conditions): Prom
   needsSwarm(plan) ? runtime.startSwarm(site, plan.topology, plan.addressPool) : runtime.startMachine(site);
 
 /**
- * The provision phase. The site stays open when a watched drill starts its nodes again.
- * @param options.beside opens what else the drill needs, while the nodes start
- * @param options.data what the nodes will get. Default: not known
+ * The provision phase. When a watched drill starts its nodes again, it reuses the site.
+ * @param options.beside opens other resources of the drill while the nodes start
+ * @param options.data the disk space that the restored data needs. Default: unknown
  * @throws DrillError `disk-full` before any node starts
  */
 export async function provision<T>(
@@ -28,7 +28,7 @@ export async function provision<T>(
   const { plan } = run.drill;
   enterPhase(run, 'provision');
   const site = run.site ?? (await step('create the network of the nodes', () => openSite(run)));
-  // The kernel caches what is written to a limited disk, and writes it out even after the node is killed.
+  // Reserve the full size of each limited disk: the kernel flushes cached writes to it even after the node is killed.
   const limited = Object.values(plan.topology.limitedDisks ?? {}).reduce((sum, { bytes }) => sum + bytes, 0);
   await guard.require({ ...data, bytes: Math.max(data?.bytes ?? 0, limited) });
   const [swarm, opened] = await Promise.all([startNodes(runtime, site, plan), beside?.(site)]);

@@ -9,7 +9,7 @@ export interface StoredContext {
   readonly reports: string | undefined;
   readonly rpo: Seconds | undefined;
   readonly rto: Seconds | undefined;
-  /** Whether nothing needs the restored data after these checks. */
+  /** Whether these checks may destroy the restored data, because nothing needs it afterwards. */
   readonly mayDestroy: boolean;
 }
 

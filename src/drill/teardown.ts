@@ -10,14 +10,14 @@ import { step } from '../support/trace.ts';
 import { findKnownCauses } from './known-causes.ts';
 import type { RunContext } from './runtime.ts';
 
-/** The name of its log: no node is called so. */
+/** The name of the log of the lab's engine. No node has this name. */
 const LAB_ENGINE = 'lab-engine';
 
-/** Of each clean-up step. */
-const BUDGET = seconds(60);
+/** The timeout of each clean-up step. */
+const STEP_TIMEOUT = seconds(60);
 
-/** @param ofSpare removes the second swarm, which `--keep` does not keep */
-export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
+/** @param spareScope removes the second swarm, which `--keep` does not keep */
+export async function tearDown(run: RunContext, spareScope: Scope): Promise<void> {
   const { drill, runtime, options, journal, scope } = run;
   journal.write({ event: 'phase', phase: 'teardown', at: utcNow() });
   const errors: string[] = [];
@@ -26,7 +26,7 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
   const countLeftovers = (name: string) =>
     tolerate(step(name, () => runtime.leftovers(drill.name), { harness: true }));
   await tolerate(step('collect logs', () => collectLogs(run), { harness: true }));
-  errors.push(...(await ofSpare.close(BUDGET)).map(reasonOf));
+  errors.push(...(await spareScope.close(STEP_TIMEOUT)).map(reasonOf));
   const before = await countLeftovers('count the Docker objects before the cleanup');
   if (options.keep && !run.guard.isOutOfSpace) {
     const shellCommand = (await tolerate(runtime.shellCommand(drill.name))) ?? 'see swarm-drill doctor';
@@ -47,11 +47,11 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
     return;
   }
   errors.push(
-    ...(await step('remove the Docker objects of this drill', () => scope.close(BUDGET))).map(reasonOf),
+    ...(await step('remove the Docker objects of this drill', () => scope.close(STEP_TIMEOUT))).map(reasonOf),
   );
   const after = await countLeftovers('count the Docker objects after the cleanup');
   if (!after) {
-    // As after any other failure of the lab: what was not counted is not known to be gone.
+    // Without a count, objects may have leaked. That is a failure of the lab.
     const reason = `what is left can't be counted: ${errors.at(-1)}`;
     journal.write({ event: 'failed', phase: 'teardown', blame: 'harness', reason, detail: reason });
   }
@@ -62,7 +62,10 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
   });
 }
 
-/** Writes what every node and the lab's engine have logged so far into the report's directory; a node that the disaster destroys takes its log along. */
+/**
+ * Saves the logs of the nodes and of the lab's engine in the report's directory. Call it before the disaster
+ * too, which destroys the logs of lost nodes.
+ */
 export async function collectLogs(run: RunContext): Promise<void> {
   const { runtime, journal, site, logged, named } = run;
   const { dir } = run.options;
@@ -72,16 +75,16 @@ export async function collectLogs(run: RunContext): Promise<void> {
     ...((await site?.logs()) ?? []),
     ...(engineLog === undefined ? [] : [{ name: LAB_ENGINE, text: engineLog }]),
   ];
-  const isOfUser = run.drill.plan.kind === 'stored-backup' || run.drill.plan.kind === 'backup-job';
+  const hasUserData = run.drill.plan.kind === 'stored-backup' || run.drill.plan.kind === 'backup-job';
   const origin = Date.now() - journal.now() * 1000;
   const toDrillTime = (utc: number): number => Number(((utc - origin) / 1000).toFixed(3));
   for (const { name, text } of logs) {
     const file = `logs/${name}.log`;
-    // What nodes run of somebody's backup may log the data.
-    const shown = isOfUser ? harmlessLog(text) : text;
+    // Services that run on the user's data may log that data.
+    const shown = hasUserData ? harmlessLog(text) : text;
     await writeFile(join(dir, file), shown);
     for (const cause of findKnownCauses(name, text, toDrillTime)) {
-      // What this node has logged before its disaster is in its log again.
+      // Logs are collected before and after the disaster, so the same cause may be found twice.
       const key = `${name} ${cause.name} ${cause.to.toFixed(1)}`;
       if (!named.has(key)) journal.write({ event: 'cause', cause });
       named.add(key);

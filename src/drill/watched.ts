@@ -1,4 +1,4 @@
-// A drill whose author changes it: after each change it goes back only as far as it has to, and the rest of the lab stays.
+// Runs a drill for `watch`. After each edit, it repeats only the affected parts, and keeps the rest of the lab.
 import { rm } from 'node:fs/promises';
 import { utcNow } from '../support/clock.ts';
 import { step, withSignal, withTrace } from '../support/trace.ts';
@@ -24,7 +24,7 @@ export class WatchedDrill implements AsyncDisposable {
   readonly #options: WatchedOptions;
   #run: RunContext | undefined;
   #parts = new Parts({ outlive: true });
-  /** Steps are numbered through: the journal keeps those of earlier attempts. */
+  /** Step ids continue across attempts, because the journal keeps steps of earlier attempts. */
   readonly #stepIds = { next: 1 };
   #isIdle = true;
   #removed: Promise<void> | undefined;
@@ -33,7 +33,10 @@ export class WatchedDrill implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** Runs the drill from this part on, or from an earlier one that has to come first. Its journal is then like that of a single run. */
+  /**
+   * Runs the drill from this part, or from an earlier one if necessary. Afterwards, the journal looks like
+   * that of a single run.
+   */
   async attempt(drill: Drill, from: Part, stop: AbortSignal): Promise<void> {
     this.#isIdle = false;
     const back = this.#goBackTo(from);
@@ -66,7 +69,10 @@ export class WatchedDrill implements AsyncDisposable {
     await this.#removed;
   }
 
-  /** Returns the last part, up to this one, from which the drill can go on, and where the journal was then; undefined if it has to start anew. */
+  /**
+   * Returns the latest part up to `from` at which the drill can resume, and the journal's position there;
+   * undefined if it has to start again.
+   */
   #goBackTo(from: Part): { readonly part: Part; readonly mark: Mark } | undefined {
     const parts = PARTS.slice(1, PARTS.indexOf(from) + 1).reverse();
     for (const part of parts) {
@@ -76,7 +82,10 @@ export class WatchedDrill implements AsyncDisposable {
     return undefined;
   }
 
-  /** Survivors have changed since the disaster, and so has what writes to them: the drill can't go back to that moment. */
+  /**
+   * Surviving nodes and continuous writes have changed since the disaster, so the drill cannot resume at the
+   * recovery.
+   */
   #hasSurvivors(): boolean {
     const lost = this.#parts.valueOf('lab') as
       Partial<Record<'survivors' | 'continuous', unknown>> | undefined;
@@ -89,14 +98,14 @@ export class WatchedDrill implements AsyncDisposable {
     await rm(options.dir, { recursive: true, force: true });
     const run = await beginRun(drill, openRuntime(), options, new Journal(options.dir, listen));
     const { signal } = run.guard;
-    // The services go on writing while the drill waits for the next save.
+    // The guard can fire between attempts, because services keep writing while the drill waits for the next save.
     signal.addEventListener('abort', () => {
       if (!this.#isIdle) return;
       this.#options.onLabLost?.(signal.reason);
       void this[Symbol.asyncDispose]();
     });
     const restoreAgain = openSpare(run, run.scope);
-    // It outlives the attempt that needed it first.
+    // The spare swarm outlives the attempt that created it, so it uses the guard's signal.
     return { ...run, spare: (found) => withSignal(signal, () => restoreAgain(found)) };
   }
 }

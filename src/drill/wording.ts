@@ -1,4 +1,4 @@
-// The sentences of the findings that the run of a check adds, whatever the check is.
+// The wording of the findings that any check can produce, such as a crash.
 import { defineFindings } from '../model/finding.ts';
 import { withScaleHint } from '../support/timeout-scale.ts';
 

@@ -1,4 +1,4 @@
-// Records with a run what its backups contain beside the data that drills restore.
+// Records which contents of the backups no drill restores.
 import { dirname, join, relative } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
 import { type AccountedBackup, type Accounting, ACCOUNTING_FILE } from '../model/accounting.ts';

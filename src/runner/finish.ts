@@ -1,4 +1,4 @@
-// The end of a run: every drill has a result, the observers are told of it, and the exit code follows from it.
+// Finishes a run: gives every drill a result, notifies the observers, and derives the exit code.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
@@ -38,7 +38,7 @@ export async function finishRun(ending: EndingRun, error?: unknown): Promise<num
   }
   for (const observer of observers) await observer.ended?.(report, error);
   if (error !== undefined) return exitCodeOf(error);
-  // A night that nobody can look at, or prove, is no good night. An upgrade rehearsal has no evidence.
+  // A run without a report or evidence must not exit with code 0. An upgrade rehearsal needs no evidence.
   const { directory, images } = ending.run;
   const isRecorded = hasPage(directory) && (images !== undefined || hasCompleteEvidence(directory));
   if (report.exitCode === 0 && !isRecorded) return EXIT.inconclusive;
@@ -47,17 +47,18 @@ export async function finishRun(ending: EndingRun, error?: unknown): Promise<num
 }
 
 /**
- * Returns the results of all drills. One that did not start because of `error` is inconclusive: a night without a lab is not a missing one.
- * @returns undefined if a mistake in the request kept all of them from starting
+ * Returns the results of all drills. A drill that `error` kept from starting is recorded as inconclusive, so
+ * that the run does not look skipped.
+ * @returns undefined if a usage error kept all drills from starting
  */
 async function readResults({ run, drills }: EndingRun, error: unknown): Promise<Run | undefined> {
   const unstarted = drills.filter(({ name }) => !existsSync(join(run.directory, name, JOURNAL_FILE)));
   if (exitCodeOf(error) === EXIT.usage && unstarted.length === drills.length) return undefined;
-  const told = explainBreakdown(error);
+  const explained = explainBreakdown(error);
   for (const drill of unstarted)
     await recordNotStarted(run, drill, {
-      reason: `not started: ${reasonOf(told)}`,
-      hint: hintOf(told) ?? asReachedHere('Check the machine with `swarm-drill doctor`.'),
+      reason: `not started: ${reasonOf(explained)}`,
+      hint: hintOf(explained) ?? asReachedHere('Check the machine with `swarm-drill doctor`.'),
       detail: describeError(error),
     });
   return readRunReport(run.directory);

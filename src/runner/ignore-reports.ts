@@ -16,7 +16,10 @@ const NAMES = [...FILES, ...DIRECTORIES];
 
 const isOwn = (name: string): boolean => NAMES.includes(name) || new RegExp(`^${RUN}`).test(name);
 
-/** Creates the directory. One with the user's own files does not ignore itself: only the names of reports are excluded there. */
+/**
+ * Creates the directory, and makes git ignore it. If it also holds the user's own files, only the names of
+ * reports are excluded.
+ */
 export async function ignoreReports(reports: string): Promise<void> {
   await mkdir(reports, { recursive: true });
   const isAroundProject = relative(reports, '.').split(sep)[0] !== '..';

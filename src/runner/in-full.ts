@@ -1,4 +1,4 @@
-// `--in-full`: the file with everything that other programs say, which reports show only in part.
+// `--in-full`: the file with the unredacted output of other programs.
 import { chmodSync, closeSync, constants, fstatSync, openSync } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
 import { usage } from '../support/errors.ts';
@@ -7,9 +7,9 @@ import { attachmentsOf, IN_FULL } from '../support/redaction/in-full.ts';
 import { systemReason } from '../support/system-error.ts';
 
 /**
- * From now on, this process and those that it starts add to the file. Git ignores it.
- * @param reports everything in this folder is meant for others
- * @throws DrillError `usage` if it is among the reports, no regular file, or can't be written
+ * Makes this process and its children append to the file, and makes git ignore it.
+ * @param reports this directory is meant to be shared, so the file must be outside of it
+ * @throws DrillError `usage` if the file is among the reports, is not a regular file, or can't be written
  */
 export async function writeInFull(file: string, reports: string): Promise<void> {
   const path = resolve(file);

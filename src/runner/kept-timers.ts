@@ -1,5 +1,5 @@
-// What `--keep` left may have production's data: a process of its own starts `clean` when the time that the reports name is over. If this machine
-// restarts before, the next run removes it.
+// Removes labs that `--keep` has kept, because they may hold production data. A detached process runs `clean`
+// at the expiry time in the report. If the machine restarts before that, the next run removes the lab.
 import { spawn } from 'node:child_process';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -50,7 +50,7 @@ export async function removeKeptLater(
   }
 }
 
-/** Ends the timers of what `clean` has just removed. @param removed.engine the one that it has asked */
+/** Cancels the timers of the labs that `clean` has just removed. @param removed.engine the engine that it cleaned */
 export async function endTimers(removed: {
   readonly lab: string | undefined;
   readonly all: boolean;
@@ -67,7 +67,7 @@ export async function endTimers(removed: {
     const isAlive = ownerIsAlive(owner);
     const isRemoved =
       (removed.all || lab === removed.lab) && (engine === undefined || engine === removed.engine);
-    // With the `sleep` that it has started.
+    // Kill the whole process group, including its `sleep`.
     if (isAlive && isRemoved) process.kill(-Number(owner.split(':')[1]));
     if (!isAlive || isRemoved) await rm(file, { force: true });
   }

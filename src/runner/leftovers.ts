@@ -1,4 +1,5 @@
-// What the drills of a run could not remove, because their engine was away: the next run would remove it, but nobody knows when that is.
+// Removes what drills could not clean up because their engine was unreachable. The next run would do that
+// too, but it may be far off.
 import { connect, unreachableReason } from '../lab/engine/connect.ts';
 import { RUN_LABEL } from '../lab/labels.ts';
 import type { LabFacts } from '../lab/lab.ts';
@@ -11,7 +12,7 @@ import { asReachedHere } from '../support/project.ts';
 /** An engine that restarts answers again after some seconds. */
 const RESTART = seconds(30);
 
-/** @param run its id @param limit for an engine that does not answer. Default 30 s */
+/** @param run its id @param limit how long to wait for an engine that does not answer. Default 30 s */
 export async function removeLeftovers(
   labs: readonly LabFacts[],
   run: string,
@@ -19,7 +20,7 @@ export async function removeLeftovers(
   limit: Seconds = RESTART,
 ): Promise<void> {
   for (const { kind, host, address = host } of labs) {
-    // An embedded lab ends with everything in it.
+    // An embedded lab is removed as a whole.
     if (kind === 'embedded') continue;
     const engine = connect(host);
     const answers = async () => {

@@ -1,4 +1,4 @@
-// Puts together what happens around the drills of a run.
+// Assembles the observers of a run: evidence, history, summary, ledger branch and notifications.
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
@@ -33,8 +33,10 @@ export interface ObserverOptions extends EvidenceOptions {
 }
 
 /**
- * Reads what observers need, waits for the machine's turn, and brings the ledger from its branch.
- * @throws DrillError `usage` for a wrong file; `busy`, `ledger-branch`, `ledger-fork`: nothing was started
+ * Loads the observers' files, waits until no other run uses the machine, and fetches the ledger from its
+ * branch.
+ * @throws DrillError `usage` for an invalid file; `busy`, `ledger-branch`, `ledger-fork`. Nothing was started
+ * then
  */
 export async function prepareObservers(drills: readonly Drill[], options: ObserverOptions, print: Print) {
   const { evidence, metrics, json = false, ledgerBranch: branch } = options;
@@ -50,10 +52,10 @@ export async function prepareObservers(drills: readonly Drill[], options: Observ
   const onBranch = branch === undefined ? undefined : await keepOnBranch({ ...ledger, branch }, print);
   const turn = held.move();
   return {
-    /** Returns the observers of a run that has its directory now, in the order in which they are told of it. */
+    /** Returns the observers in the order in which they are called. The run's directory must exist. */
     observe: (run: RunSettings): readonly RunObserver[] => [
       recordEvidence(run, drills, { ...tools, ledgerOnBranch: branch !== undefined }, print),
-      // Without room for the run's page there is none for that of all runs.
+      // If the run's page did not fit on the disk, the overview page won't either.
       {
         ended: async () => {
           if (hasPage(run.directory)) await updateHistory({ reports, evidence, metrics });
@@ -68,7 +70,7 @@ export async function prepareObservers(drills: readonly Drill[], options: Observ
   };
 }
 
-/** As `prepareObservers`, for an upgrade rehearsal: it has its pages, and no evidence, history or messages. */
+/** Like `prepareObservers`, for an upgrade rehearsal, which has reports but no evidence, history or notifications. */
 export async function prepareRehearsal(
   _drills: readonly Drill[],
   { wait, json = false }: ObserverOptions,
@@ -95,7 +97,7 @@ const printSummary = (directory: string, json: boolean, print: Print): RunObserv
     if (json) process.stdout.write(toJson(report));
     else if (error === undefined)
       print(formatSummary(report, page, createPalette(process.stdout), audienceOf(process.stdout)));
-    // The error, which is printed already, is that of every drill.
+    // The error is already printed, and a summary would repeat it for every drill.
     if (error !== undefined && page !== null) print(`report: ${join(page, 'index.html')}`);
   },
 });

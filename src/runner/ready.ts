@@ -1,4 +1,5 @@
-// Which drills of a run can start. One with a mistake in its files is inconclusive, with the reason, and stops no other.
+// Selects the drills that can start. A drill with a mistake in its files is recorded as inconclusive, and
+// does not stop the others.
 import type { Drill } from '../drill/plan.ts';
 import { isNamed } from '../lab/image/images.ts';
 import type { MissingImage } from '../lab/lab.ts';
@@ -29,7 +30,7 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
         for (const { isNotice, subject, detail } of (await plan.check?.()) ?? [])
           if (isNotice) print(`${name}: ${subject}: ${detail}`);
         await checkStores(file);
-        // Without a backup of that time or name, nothing has to start for it.
+        // Fail before the lab opens if no backup matches `--at`.
         if (at !== undefined && plan.kind === 'stored-backup') await plan.listBackups({ at });
         return undefined;
       } catch (error) {
@@ -41,9 +42,9 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
 }
 
 /**
- * Nothing has to be pulled or built for drills that all lack an image. What a registry refuses is a result of the drill, which then runs.
- * So is the lack of an image that `--image` asks about.
- * @throws DrillError `no-image` with the images that the drills lack
+ * Ends the run before any pull or build if every drill lacks an image. Two cases don't count, because they
+ * are results that the drill must report: an image that the registry refuses, and one that `--image` names.
+ * @throws DrillError `no-image` with the missing images
  */
 export function requireOneWithImages(drills: readonly Drill[], missingImages: readonly MissingImage[]): void {
   const isLacking = ({ plan: { images = [] } }: Drill): boolean =>
@@ -60,7 +61,7 @@ export function requireOneWithImages(drills: readonly Drill[], missingImages: re
     );
 }
 
-/** @param error of the check of types */
+/** Returns the drills without type errors. @param error from the type check */
 export async function withoutMistyped(
   drills: readonly Drill[],
   error: unknown,

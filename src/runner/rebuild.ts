@@ -1,4 +1,4 @@
-// Reports that are built after the run: of a run that was killed, and of several that are merged. Both are sealed then.
+// Builds and seals reports afterwards: for a run that was killed, or for several runs that are merged.
 import { existsSync } from 'node:fs';
 import { cp, realpath } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
@@ -26,8 +26,9 @@ import { asReachedHere } from '../support/project.ts';
 import { initialApproval, type Print, sealPages } from './evidence.ts';
 
 /**
- * Builds the reports of a run that is not sealed. One with a plan was killed, so it is sealed now: its ledger has a start without an end.
- * @throws DrillError `usage` if the run is sealed, or still runs
+ * Builds the reports of an unsealed run. If the run has a plan, it was killed, so it is sealed now to give
+ * its ledger entry an end.
+ * @throws DrillError `usage` if the run is sealed, or still running
  */
 export async function rebuildRun(directory: string, tools: EvidenceTools, print: Print): Promise<Run> {
   await requireUnsealed(directory);
@@ -37,7 +38,7 @@ export async function rebuildRun(directory: string, tools: EvidenceTools, print:
   const path = await realpath(directory);
   if (plan) {
     const start = await findStart(path);
-    // A run of another machine is taken as ended: its files would not be here otherwise.
+    // A run from another machine is assumed to have ended, or its files would not be here.
     if (start && isVisible(start.owner) && ownerIsAlive(start.owner))
       throw usage(
         `the run in ${directory} is still in progress, as process ${start.pid}`,
@@ -75,13 +76,20 @@ export async function mergeAndSeal(
   return run;
 }
 
-/** Files of a run that the merged run keeps: the run itself may be on another machine. */
-const KEPT = [PLAN_FILE, PLAN_TOKEN_FILE, BUNDLE_FILE, STATEMENT_FILE, TEST_RESULT_FILE, MERGED_RUNS];
+/** The files that are copied into the merged run, because the original run may be on another machine. */
+const EVIDENCE_FILES = [
+  PLAN_FILE,
+  PLAN_TOKEN_FILE,
+  BUNDLE_FILE,
+  STATEMENT_FILE,
+  TEST_RESULT_FILE,
+  MERGED_RUNS,
+];
 
 /** Copies the evidence of each run into `target`, the merged run: it shows what was planned, and who signed which journal. */
 async function keepEvidence(directories: readonly string[], target: string): Promise<void> {
   for (const [index, directory] of directories.entries())
-    for (const name of KEPT.filter((one) => existsSync(join(directory, one))))
+    for (const name of EVIDENCE_FILES.filter((one) => existsSync(join(directory, one))))
       await cp(join(directory, name), join(target, MERGED_RUNS, String(index + 1), name), {
         recursive: true,
       });
@@ -98,7 +106,7 @@ function readParts(directory: string): readonly StoredRun[] {
 const namesIn = (plans: readonly PlanRecord[]): string[] =>
   plans.flatMap(({ drills }) => drills.map(({ name }) => name));
 
-/** The pages of a sealed run are in its statement, by hash. @throws DrillError `usage` */
+/** A sealed run's statement has the hashes of its pages, so they must not change. @throws DrillError `usage` */
 export async function requireUnsealed(directory: string): Promise<void> {
   if (![BUNDLE_FILE, STATEMENT_FILE].some((file) => existsSync(join(directory, file)))) return;
   throw usage(
@@ -107,7 +115,10 @@ export async function requireUnsealed(directory: string): Promise<void> {
   );
 }
 
-/** Seals nothing without the key of the other runs: a seal is final, and `verify` fails on an unsigned run among signed ones. */
+/**
+ * Does not seal without a key if other runs are signed. A seal is final, and `verify` fails on an unsigned
+ * run among signed ones.
+ */
 async function sealLate(
   request: Omit<SealRequest, 'key' | 'authority'>,
   tools: EvidenceTools,

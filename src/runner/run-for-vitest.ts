@@ -8,7 +8,7 @@ import { describeError, hintOf, reasonOf } from '../support/errors.ts';
 import { takeLock } from '../support/lock.mjs';
 import type { FileReports } from '../vitest/started-drills.ts';
 import { recordNotStarted } from './jobs/post-mortem.ts';
-import { rememberAside } from './jobs/remember-aside.ts';
+import { copyHistory } from './jobs/copy-history.ts';
 import { type RunSettings, settingsIn } from './jobs/settings.ts';
 import { findDrills } from './select/drill-files.ts';
 import { LineView } from '../terminal/line-view.ts';
@@ -17,10 +17,10 @@ import { runInLabs } from './run.ts';
 import { startTypeCheck } from './types/type-check.ts';
 
 /**
- * Prints the reports of each file as a line of JSON, as soon as its drills have ended. They are stopped, with clean-up, when the standard input
- * ends: so it does when vitest is killed.
+ * Prints the reports of each file as a line of JSON as soon as its drills have ended. When standard input
+ * closes, as it does if vitest is killed, the drills are stopped and cleaned up.
  * @param files paths
- * @param reports where earlier runs are; this one is in its folder `vitest`
+ * @param reports the directory of all runs; this run goes into its subdirectory `vitest`
  */
 export async function runForVitest(files: readonly string[], reports: string): Promise<void> {
   const view = new LineView((line) => console.error(line));
@@ -33,19 +33,19 @@ export async function runForVitest(files: readonly string[], reports: string): P
   await takeLock(join(reports, 'vitest'), { waiting: waitFor, signal: interruption.signal });
   const run = await prepareRun(drills, resolve(reports));
   const waiting = new Set(drills);
-  const tellOf = async (file: string): Promise<void> => {
+  const printReports = async (file: string): Promise<void> => {
     const ofFile = drills.filter((drill) => drill.file === file);
-    const told: FileReports = {
+    const printed: FileReports = {
       file,
       reports: await Promise.all(ofFile.map(({ name }) => writeDrillReport(join(run.directory, name)))),
     };
     for (const { name } of ofFile) view.print(`report: ${join(run.directory, name, 'report.html')}`);
-    console.log(JSON.stringify(told));
+    console.log(JSON.stringify(printed));
   };
-  const told: Promise<void>[] = [];
+  const printed: Promise<void>[] = [];
   const onEnd = (drill: Drill): void => {
     waiting.delete(drill);
-    if (![...waiting].some(({ file }) => file === drill.file)) told.push(tellOf(drill.file));
+    if (![...waiting].some(({ file }) => file === drill.file)) printed.push(printReports(drill.file));
   };
   try {
     using checking = startTypeCheck(drills, view.print);
@@ -53,17 +53,17 @@ export async function runForVitest(files: readonly string[], reports: string): P
   } catch (error) {
     await recordUnstarted(drills, run, error);
   }
-  await Promise.all(told);
-  for (const file of new Set([...waiting].map((drill) => drill.file))) await tellOf(file);
+  await Promise.all(printed);
+  for (const file of new Set([...waiting].map((drill) => drill.file))) await printReports(file);
 }
 
 async function prepareRun(drills: readonly Drill[], reports: string): Promise<RunSettings> {
-  // What a drill remembers of a backup is beside the directory of its run.
+  // A drill looks for its history of backups next to the directory of its run.
   const aside = join(reports, 'vitest');
   const directory = join(aside, 'latest');
   for (const { name } of drills) {
     await rm(join(directory, name), { recursive: true, force: true });
-    await rememberAside(reports, aside, name);
+    await copyHistory(reports, aside, name);
   }
   return settingsIn(directory);
 }

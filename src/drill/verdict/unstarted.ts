@@ -8,7 +8,7 @@ import type { RunContext } from '../runtime.ts';
 export interface Cause {
   /** Lower case. */
   readonly reason: string;
-  /** Of the error behind it, e.g. its stack. Default: the reason. */
+  /** Details of the underlying error, such as its stack. Default: the reason. */
   readonly detail?: string | undefined;
   /** What to do: an imperative sentence. */
   readonly hint?: string | undefined;
@@ -25,7 +25,7 @@ export async function recordUnstarted(
   plan?: Pick<RunContext, 'drill' | 'options'>,
 ): Promise<void> {
   using journal = new Journal(directory);
-  // The file of the drill may be what is gone or damaged: the reason counts more than the plan.
+  // The drill file may be missing or damaged. The reason must be recorded even without the plan.
   if (plan) await recordPlan({ ...plan, journal }).catch(() => undefined);
   journal.write({ event: 'phase', phase: 'plan', at: utcNow() });
   const blamed = { phase: 'plan', blame: 'harness', reason, detail } as const;

@@ -1,5 +1,6 @@
-// Which acknowledged writes must be there after the restore, and which must not. Two random ones are sentinels: that from just before the
-// backup must be restored. That from after it shows whether a restore took its data from anywhere but the backup.
+// Checks which acknowledged writes are present after the restore. Two of them are sentinels: the last write
+// before the backup must be restored, and one after the backup must not be, or the data came from somewhere
+// else.
 import { NAMED_RULES } from '../../model/check-kinds.ts';
 import type { Check } from '../../model/check.ts';
 import { observed } from '../../model/observation.ts';
@@ -23,8 +24,9 @@ export const idsOf = ({ made, continuous }: AcknowledgedWrites): string[] => [
 ];
 
 /**
- * Returns the check that the drill's recovery point calls for: with `latest`, every acknowledged write must be there. With `backup`,
- * those that the restored workload itself acknowledged; there are none without continuous writes, and then no check.
+ * Returns the check for the drill's recovery point. With `latest`, every acknowledged write must be present.
+ * With `backup`, only the writes that the restored workload acknowledged must be, so there is no check
+ * without continuous writes.
  * @param present ids of the writes that the restored workload has
  */
 export function acknowledgedWritesPresent(

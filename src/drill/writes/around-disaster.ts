@@ -1,4 +1,4 @@
-// When a drill's continuous writes start, through what they go, and when they end.
+// Starts, redirects and stops a drill's continuous writes.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seconds } from '../../support/clock.ts';
 import { currentSignal, step } from '../../support/trace.ts';
@@ -6,14 +6,14 @@ import { type ContinuousWrites, writeContinuously, type WritingTimes } from './c
 import type { Application, Plan } from '../plan.ts';
 import type { RunContext } from '../runtime.ts';
 
-const USUAL: WritingTimes = {
+const DEFAULT_TIMES: WritingTimes = {
   pace: { shortestPause: seconds(0.2), longestPause: seconds(0.5), limit: seconds(2) },
   afterResponse: seconds(3),
 };
 
 /** Starts the writes if the plan has some, and waits until the workload acknowledges them. @throws DrillError `wait-timeout` */
 export async function startContinuousWrites(
-  { drill: { plan }, journal, options: { writing = USUAL } }: RunContext<Plan>,
+  { drill: { plan }, journal, options: { writing = DEFAULT_TIMES } }: RunContext<Plan>,
   app: Application,
 ): Promise<ContinuousWrites | undefined> {
   if (!plan.continuousWrites) return undefined;
@@ -27,7 +27,10 @@ export async function startContinuousWrites(
   }
 }
 
-/** Writes through what the plan names for the swarm that survives; without it, the seeded application stays. */
+/**
+ * Redirects the writes to the client that the plan defines for the survivors. Without one, they keep using
+ * the seeded application.
+ */
 export function followSurvivors(
   { drill: { plan } }: RunContext<Plan>,
   writes: ContinuousWrites | undefined,
@@ -39,7 +42,7 @@ export function followSurvivors(
 
 /** Ends the writes some seconds after the first response. */
 export async function finishContinuousWrites(
-  { options: { writing = USUAL } }: RunContext,
+  { options: { writing = DEFAULT_TIMES } }: RunContext,
   writes: ContinuousWrites | undefined,
 ): Promise<void> {
   if (!writes) return;

@@ -12,9 +12,12 @@ import type { Application } from '../plan.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 
 interface Pace {
-  /** Least time between two attempts. The pause is as long as the last attempt took, so that a slow client takes half of the time at most. */
+  /**
+   * The shortest pause between attempts. A pause lasts as long as the previous attempt, so a slow client is
+   * busy at most half of the time.
+   */
   readonly shortestPause: Seconds;
-  /** Most time between two attempts: a gap is measured to within this time. */
+  /** The longest pause between attempts, which is also the resolution of the measured outage. */
   readonly longestPause: Seconds;
   /** After this time without an answer, an attempt has failed. */
   readonly limit: Seconds;
@@ -23,15 +26,15 @@ interface Pace {
 /** When continuous writes are made, and for how long. */
 export interface WritingTimes {
   readonly pace: Pace;
-  /** How long they go on after the first response: a workload that answers once and fails again is seen. */
+  /** How long they continue after the first response, to detect a workload that answers once and fails again. */
   readonly afterResponse: Seconds;
 }
 
-/** How many writes must be acknowledged before the disaster: without them a gap would have no beginning. */
+/** How many writes must be acknowledged before the disaster. The outage is measured from the last of them. */
 const STEADY_WRITES = 5;
 const STEADY_LIMIT = seconds(30);
 
-/** Waits and steps of the client belong to no step of the drill: they happen next to all of them. */
+/** The client's waits and steps are not recorded, because they run in parallel with the drill's steps. */
 const SILENT: TraceSink = { stepStarted() {}, stepEnded() {}, waiting() {} };
 
 export type ContinuousWrites = ReturnType<typeof writeContinuously>;
@@ -103,7 +106,7 @@ export function writeContinuously(
       before.abort(new Error('no answer until the writes went on through another client'));
     },
 
-    /** Makes no further attempt. One that is under way is dropped: that it has no answer says nothing about the workload. */
+    /** Stops the writes. A pending attempt is discarded, because its missing answer says nothing about the workload. */
     stop,
     [Symbol.asyncDispose]: stop,
   };

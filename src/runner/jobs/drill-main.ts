@@ -12,15 +12,15 @@ import { findSlowAttempt } from './slow-attempt.ts';
 import { drillOptions } from './settings.ts';
 import { forecastRestore } from '../restore-forecast.ts';
 import { loadDrills } from '../select/drill-files.ts';
-import { diedOf, type DrillEnd, type Start, type ToDrill, passOnLeftOut } from './messages.ts';
+import { diedOf, type DrillEnd, type Start, type ToDrill, forwardRedactedText } from './messages.ts';
 import { watchUnhandled } from './unhandled.ts';
 import { FOR_STORED } from './idle-process.ts';
 
 endWithProgram();
 hideCryptoWarning();
-passOnLeftOut();
+forwardRedactedText();
 const unhandled = watchUnhandled();
-// The first process of a run has time while the lab opens.
+// The first process of a run starts early, so it can load these modules while the lab opens.
 if (process.argv.includes(FOR_STORED)) void import('../../drill-kinds/backup-drill.ts');
 process.once('message', (message) => void serve(message as Start));
 

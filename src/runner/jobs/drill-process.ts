@@ -1,4 +1,4 @@
-// A drill in a separate process, as the program sees it: what it prints, how it ended, and how to stop it.
+// The parent's handle on a drill's process: its output, its result, and ways to stop it.
 import { createInterface } from 'node:readline';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { type ProcessAhead, startIdleProcess } from './idle-process.ts';
@@ -30,7 +30,7 @@ export function startDrillProcess({
 }: ProcessOptions) {
   const child = ahead?.take() ?? startIdleProcess(main);
   for (const stream of [child.stdout, child.stderr]) if (stream) createInterface(stream).on('line', print);
-  // A message to a process that just ended is lost, which its end already says.
+  // A message to a process that has just ended is lost. The `close` event reports that end.
   const send = (message: ToDrill): void => void child.send(message, () => undefined);
   let last: DrillEnd | undefined;
   child.on('message', (message) => {
@@ -47,7 +47,7 @@ export function startDrillProcess({
       if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
     }
   };
-  // A program that it started, and that outlives it, keeps its output open: it would never close.
+  // A surviving child of the drill would keep the output pipes open, so `close` would never fire.
   child.once('exit', killGroup);
   const ended = new Promise<DrillEnd>((done) => {
     child.once('error', (error) =>

@@ -1,10 +1,11 @@
-// Measures how many drills each engine can run. Rough on purpose: it protects from swapping and from waits that time out.
+// Estimates how many drills each engine can run in parallel. A rough estimate is enough to prevent swapping
+// and timeouts.
 import type { Drill } from '../../drill/plan.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { type Machine, measureMachine } from '../../lab/machine.ts';
 import type { DrillEngine } from './schedule.ts';
 
-/** @param jobs as given on the command line: on a single machine, a person may want more drills at one time than it has slots */
+/** @param jobs from `--jobs`; on a single machine, it overrides the estimate */
 export async function measureEngines(
   labs: readonly Lab[],
   drills: readonly Drill[],
@@ -20,23 +21,23 @@ export async function measureEngines(
   }));
 }
 
-/** Returns the most drills at one time: those of every machine; engines on one machine share its slots. */
+/** Returns the sum of all machines' slots. Engines on the same machine share its slots. */
 export function defaultJobs(engines: readonly DrillEngine[]): number {
   const byMachine = new Map(engines.map(({ machine, slots }) => [machine, slots]));
   return [...byMachine.values()].reduce((sum, slots) => sum + slots, 0);
 }
 
 const MEBIBYTE = 2 ** 20;
-/** The process of a drill, its vault, and its share of the lab's engine. */
+/** The memory for a drill's process, its vault, and its share of the lab's engine. */
 const DRILL_BYTES = 500 * MEBIBYTE;
-/** A node: its engine, and its share of a workload. */
+/** The memory for a node's engine and its share of a workload. */
 const NODE_BYTES = 250 * MEBIBYTE;
-/** Of the available memory; the rest is for the file cache. */
+/** The share of the available memory that drills may use. The rest is for the file cache. */
 const SHARE = 0.75;
 
 /**
- * Returns how many of these drills the machine can run at one time: one per core, since a drill keeps a core busy for about half of its
- * time, and as many as have room in its memory. At least one.
+ * Returns how many of these drills the machine can run in parallel, and at least one. The limits are the
+ * memory and the number of cores, because a drill keeps a core busy about half of the time.
  */
 export function slotsOf({ cores, availableBytes }: Machine, drills: readonly Drill[]): number {
   const largest = Math.max(...drills.map(({ plan: { topology } }) => topology.managers + topology.workers));

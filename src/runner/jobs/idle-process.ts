@@ -1,8 +1,9 @@
-// The process for a drill, before it is told which one. Loading its modules takes a second, which the first one does while the lab opens.
+// Starts a drill's process before its drill is assigned. Loading the modules takes a second, which then
+// overlaps with opening the lab.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { siblingModule } from '../../support/project.ts';
 
-/** Has a process load the modules for drills of stored backups. */
+/** Makes the process preload the modules for drills of stored backups. */
 export const FOR_STORED = '--for-stored';
 
 /** @param main the module that runs in it. Default: one that runs a drill once. */
@@ -11,9 +12,9 @@ export const startIdleProcess = (
   args: readonly string[] = [],
 ): ChildProcess =>
   spawn(process.execPath, [main, ...args], {
-    // The last one is the lifeline: it ends when this process does.
+    // Descriptor 4 is the lifeline, which closes when this process ends: see lifeline.ts.
     stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
-    // A process group per drill: a Ctrl-C of the terminal is for the program, which then stops the drills.
+    // Each drill gets its own process group, so Ctrl-C reaches only the parent, which then stops the drills.
     detached: true,
   });
 
@@ -24,7 +25,7 @@ export interface ProcessAhead extends Disposable {
 
 export function startAhead({ isForStored = false } = {}): ProcessAhead {
   let idle: ChildProcess | undefined = startIdleProcess(undefined, isForStored ? [FOR_STORED] : []);
-  // The drill then starts another one, and reports why that fails.
+  // If it dies early, the drill starts another process, and reports the error if that one fails too.
   for (const end of ['error', 'exit']) idle.once(end, () => (idle = undefined));
   return {
     take() {

@@ -1,5 +1,5 @@
-// Runs the drills of a run, several side by side, each in a separate process. What one of them does or suffers ends with it: the
-// others share only the engine.
+// Runs the drills of a run in parallel, each in its own process. They share only the engine, so a crash of
+// one does not affect the others.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SlowAttempt } from '../../drill/events.ts';
@@ -20,17 +20,17 @@ interface JobRunnerOptions {
   /** In the order in which they should start. */
   readonly drills: readonly Drill[];
   readonly engines: readonly DrillEngine[];
-  /** Most drills at one time. */
+  /** The maximum number of parallel drills. */
   readonly jobs: number;
   /** Default: `drillLimitOf` the drill, and `STOPPING_LIMIT` after it. */
   readonly limit?: Partial<TimeLimit> | undefined;
   readonly run: RunSettings;
-  /** For the first drill. */
+  /** An idle process for the first drill. */
   readonly ahead?: ProcessAhead;
   readonly print: (text: string) => void;
-  /** Is told of each drill that was started, when its journal is complete. */
+  /** Called for each drill that was started, when its journal is complete. */
   readonly onEnd?: ((drill: Drill) => void) | undefined;
-  /** Is told of a drill before its journal is replaced by that of a second attempt. */
+  /** Called before a drill's journal is replaced by that of a second attempt. */
   readonly onRepeat?: ((drill: Drill) => void) | undefined;
 }
 
@@ -46,7 +46,10 @@ export class JobRunner {
   #waiting: readonly Drill[];
   /** Why an engine gets no more drills, by its address. */
   readonly #lost = new Map<string, string>();
-  /** Records the ends that did not fit on a full disk: the other drills run on, and may make room. */
+  /**
+   * Retries for results that could not be written. If the disk was full, the other drills may free space when
+   * they end.
+   */
   readonly #unrecorded: (() => Promise<void>)[] = [];
   /** The drills that missed their RTO beside others. */
   readonly #slow: (Running & { readonly attempt: SlowAttempt })[] = [];
@@ -58,8 +61,8 @@ export class JobRunner {
   }
 
   /**
-   * Runs every drill. Each has a journal then: also one that died, or that did not start.
-   * @throws when all have ended, if a journal still can't be written
+   * Runs every drill. Afterwards each has a journal, even if it crashed or did not start.
+   * @throws after all drills have ended, if a journal still can't be written
    */
   async run(): Promise<void> {
     for (;;) {
@@ -99,7 +102,10 @@ export class JobRunner {
     });
   }
 
-  /** A recovery time that other drills have stretched says nothing about the backup. A kept drill still has its containers. */
+  /**
+   * Repeats them alone, because a recovery time under the load of other drills says nothing about the backup.
+   * With `--keep`, the first attempt's containers are in the way.
+   */
   async #repeatSlow(): Promise<void> {
     const { run, print, onRepeat } = this.#options;
     for (const { drill, engine, attempt } of run.keep ? [] : this.#slow.splice(0)) {
@@ -150,7 +156,10 @@ export class JobRunner {
     return job.done;
   }
 
-  /** A drill that is inconclusive may have lost its engine: the waiting ones then go to the others. */
+  /**
+   * Completes the journal of a crashed drill. If a drill is inconclusive because its engine is gone, the
+   * waiting drills go to other engines.
+   */
   async #conclude(drill: Drill, engine: DrillEngine, end: DrillEnd): Promise<void> {
     if (end.kind === 'reported' && end.verdict !== 'inconclusive') return;
     const reason = await reasonGone(connect(engine.lab.host));

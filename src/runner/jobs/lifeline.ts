@@ -1,9 +1,10 @@
-// Ends the process of a drill when the program has ended, however it did.
+// Kills a drill's process when its parent ends.
 import { Worker } from 'node:worker_threads';
 
 /**
- * Kills this process and its group when the program dies, however it dies: an orphan would keep its engine busy. Descriptor 4 is open as long
- * as the program lives. A thread watches it, because a drill whose code never yields must end, too.
+ * Kills this process and its group when the parent dies, because an orphan would keep its engine busy.
+ * Descriptor 4 stays open as long as the parent lives. A worker thread watches it, so this also works if the
+ * drill blocks the event loop.
  */
 export function endWithProgram(): void {
   const watch = `

@@ -1,4 +1,4 @@
-// What the program and the process of a drill send each other.
+// The messages between the parent process and a drill's process.
 import type { SlowAttempt } from '../../drill/events.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
@@ -17,35 +17,35 @@ export interface Start {
   readonly firstAttempt?: SlowAttempt | undefined;
 }
 
-/** From the program to a drill. `start` is the first, and is sent once. */
+/** From the parent to a drill. `start` is sent first, and only once. */
 export type ToDrill =
   | ({ readonly type: 'start' } & Start)
   /** Names of the other drills that run on the same machine from now on. */
   | { readonly type: 'others'; readonly names: readonly string[] }
   /** End the drill early: with logs, cleanup and report. */
   | ({ readonly type: 'stop' } & Cause)
-  /** To a watched drill: look again, start over, or tell how to reach its swarm. */
+  /** To a watched drill: repeat the checks, start over, or return the command for a shell. */
   | { readonly type: 'again' | 'over' | 'shell' };
 
-/** What a watched drill says while it runs. */
+/** From a watched drill to the parent. */
 export type FromWatched = { readonly kind: 'shell'; readonly command: string } | { readonly kind: 'reopen' };
 
-/** What a drill has left out of a text: it is in no file, and only a person at the terminal sees it. */
+/** Text that a drill has redacted. It is written to no file, and shown only on a terminal. */
 export type Unpublished = { readonly kind: 'left-out'; readonly one: LeftOut };
 
-/** From now on, this process tells the program of it. */
-export const passOnLeftOut = (): void =>
+/** Makes this process send redacted text to the parent. */
+export const forwardRedactedText = (): void =>
   sendLeftOutTo((one) => process.send?.({ kind: 'left-out', one } satisfies Unpublished, () => undefined));
 
-/** How a drill ended: the last message of its process, or what the program saw if there was none. */
+/** How a drill ended: the last message of its process or, without one, what the parent observed. */
 export type DrillEnd =
   | {
       readonly kind: 'reported';
       readonly verdict: Verdict;
-      /** Set if it did not recover only because it was too slow, beside other drills. */
+      /** Set if its only failure is a missed RTO while other drills were running. */
       readonly slow?: SlowAttempt | undefined;
     }
-  /** Before it had a report. */
+  /** The process ended before it wrote a report. */
   | ({ readonly kind: 'died' } & Cause);
 
 export const diedOf = (error: unknown): DrillEnd => ({

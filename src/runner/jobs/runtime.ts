@@ -24,7 +24,7 @@ interface RuntimeOptions {
   readonly lab: LabFacts;
   /** The run's id: part of every object's name and label. */
   readonly run: string;
-  /** That the drill's plan names. */
+  /** The images of the drill's plan. */
   readonly images?: Conditions['images'];
   /** With `--keep`: what the drill creates outlives the run. */
   readonly keep?: boolean;
@@ -33,7 +33,7 @@ interface RuntimeOptions {
 export function createRuntime({ lab, run: id, images = [], keep = false }: RuntimeOptions): Runtime {
   const engine = connect(lab.host);
   const labelsOf = (drill: string): string[] => [`${RUN_LABEL}=${id}`, `${DRILL_LABEL}=${drill}`];
-  // The lab's engine outlives the drill; its log of earlier drills is not this one's.
+  // The lab's engine outlives the drill, so skip what it logged for earlier drills.
   const logged = lab.log === undefined ? 0 : (statSync(lab.log, { throwIfNoEntry: false })?.size ?? 0);
   const thisLab =
     lab.kind === 'embedded'
@@ -70,7 +70,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
       return vault;
     },
     async vaultChecks(ofVault, swarm, canaries) {
-      // Where nothing had to be backed up, there is nothing to keep apart or to encrypt.
+      // If the drill stored no backup, there is no isolation or encryption to check.
       if (!ofVault.isUsed) return [];
       return [await vaultIsolatedFromSwarm(ofVault, swarm), vaultContentsEncrypted(ofVault, canaries)];
     },
@@ -85,7 +85,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
     keptUntil: new Date(Date.now() + KEPT_MS).toISOString(),
     async shellCommand(drill, program = 'sh') {
       const { containers } = await findLabelled(engine, ...labelsOf(drill), `${ROLE_LABEL}=manager`);
-      // The near end of a tunnel is gone when the program has ended.
+      // Use the original address, because the local end of a tunnel closes when swarm-drill exits.
       const { host, address = host } = lab;
       const docker = URL.canParse(address) ? `docker --host ${address}` : `docker --context ${address}`;
       return `${docker} exec -it ${containers.sort()[0] ?? '<node>'} ${program}`;

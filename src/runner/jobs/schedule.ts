@@ -10,7 +10,7 @@ export interface DrillEngine {
   readonly address: string;
   /** Engines on the same machine share its cores and memory. */
   readonly machine: string;
-  /** Most drills that the machine runs side by side, by its cores and memory. */
+  /** How many drills the machine can run in parallel, given its cores and memory. */
   readonly slots: number;
 }
 
@@ -25,11 +25,11 @@ interface ScheduleState {
   readonly running: readonly Running[];
   /** Engines that answer. */
   readonly engines: readonly DrillEngine[];
-  /** Most drills at one time, on all engines together. */
+  /** The maximum number of parallel drills on all engines together. */
   readonly jobs: number;
 }
 
-/** Networks of a drill have addresses of a fixed range, which has room for 16 sites: see src/lab/swarm/site-network.ts. */
+/** The drills' networks come from a fixed address range with space for 16 sites: see src/lab/swarm/site-network.ts. */
 const MOST_PER_ENGINE = 12;
 
 /** Returns the next drill and its engine; undefined when one that runs has to end first. */
@@ -44,7 +44,7 @@ export function nextToStart(state: ScheduleState): Running | undefined {
 
 function chooseEngine(drill: Drill, { running, engines }: ScheduleState): DrillEngine | undefined {
   const on = (machine: string) => running.filter(({ engine }) => engine.machine === machine);
-  // Engines on one machine are measured at different moments: the differences between them mean nothing.
+  // Engines on one machine are measured at different moments, so differences between their slots are noise.
   const slotsOf = (machine: string): number =>
     Math.max(...engines.filter((engine) => engine.machine === machine).map(({ slots }) => slots));
   const load = ({ machine }: DrillEngine): number => on(machine).length / slotsOf(machine);
@@ -61,9 +61,9 @@ const mayShare = (drill: Drill, others: readonly Running[]): boolean =>
   others.every((other) => (drill.plan.runsAlone ?? other.drill.plan.runsAlone) === undefined);
 
 /**
- * Sorts drills for a run that has several at a time: the longest first, so that none starts last and is waited for. Those that must
- * run without others come at the end: before it, they would keep a machine from starting anything until it is empty.
- * @param seconds that each drill will probably take, by name
+ * Sorts drills for a parallel run. The longest come first, so that the run does not wait for one long drill
+ * at the end. Drills that must run alone come last, because they block a machine until it is empty.
+ * @param seconds the expected duration of each drill, by name
  */
 export const inStartOrder = (drills: readonly Drill[], seconds: ReadonlyMap<string, number>): Drill[] =>
   drills.toSorted(
@@ -72,7 +72,10 @@ export const inStartOrder = (drills: readonly Drill[], seconds: ReadonlyMap<stri
       (seconds.get(b.name) ?? 0) - (seconds.get(a.name) ?? 0),
   );
 
-/** Returns the seconds that each drill will probably take, by name. A drill that never ran counts like the median of the others. */
+/**
+ * Returns the expected duration of each drill in seconds, by name. A drill that never ran gets the median of
+ * the others.
+ */
 export function expectSeconds(drills: readonly Drill[], history: LastResults): ReadonlyMap<string, number> {
   const known = drills.flatMap(({ name }) => history.get(name)?.result.total ?? []).sort((a, b) => a - b);
   const median = known[known.length >> 1] ?? 1;

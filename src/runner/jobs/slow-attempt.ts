@@ -3,7 +3,7 @@ import type { SlowAttempt } from '../../drill/events.ts';
 import { listObjectives } from '../../drill/verdict/verdict.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
 
-/** Returns undefined if anything else is wrong, too: a second attempt must not hide a fault that shows only now and then. */
+/** Returns undefined if anything else failed too, because a second attempt could hide an intermittent fault. */
 export function findSlowAttempt(report: Report): SlowAttempt | undefined {
   const { checks, failure, reason, sideBySide } = report;
   if (!sideBySide?.duringRecovery || failure?.blame === 'finding') return undefined;

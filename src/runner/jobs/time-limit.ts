@@ -1,4 +1,4 @@
-// How long a drill may run: one that hangs would keep its place, and the run, forever.
+// The timeout of a drill. Without it, a hanging drill would block its slot and the run forever.
 import type { Conditions } from '../../drill/conditions.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { formatSeconds, minutes, seconds, type Seconds } from '../../support/clock.ts';
@@ -9,14 +9,14 @@ import { scaled } from '../../support/timeout-scale.ts';
 export interface TimeLimit {
   /** From the start of the drill's process. */
   readonly drill: Seconds;
-  /** For logs, cleanup and report of a drill that was stopped; then its process is killed. */
+  /** How long a stopped drill gets for logs, cleanup and report before its process is killed. */
   readonly stopping: Seconds;
 }
 
 /** For everything that a drill does besides the recovery. The built-in drills take minutes. */
 const TIME_BEYOND_RTO = minutes(30);
 
-/** A recovery that may take hours is not stopped before it has missed its objective. */
+/** The timeout includes the RTO, so a long recovery is never stopped before it has missed its objective. */
 export const drillLimitOf = ({ objectives: { rto = seconds(0) } }: Pick<Conditions, 'objectives'>): Seconds =>
   seconds(rto + scaled(TIME_BEYOND_RTO));
 
@@ -24,8 +24,8 @@ export const drillLimitOf = ({ objectives: { rto = seconds(0) } }: Pick<Conditio
 export const STOPPING_LIMIT = minutes(3);
 
 /**
- * Stops a drill that takes too long, as a Ctrl-C does. After any stop, one that does not end is killed: a scheduler that stops a run
- * presses no second Ctrl-C, and would kill the run before it has a report.
+ * Stops a drill that times out, as Ctrl-C does. A drill that does not end after any stop is killed: a
+ * scheduler sends no second Ctrl-C, and would kill the whole run before it has a report.
  */
 export function limitTime({ drill, stopping }: TimeLimit, process: DrillProcess): DrillProcess {
   let killed: Cause | undefined;

@@ -1,6 +1,7 @@
-// Notices the errors in the process of a drill that nobody waits for. Connections break when a drill destroys what is at their other end, and
-// libraries and this program may leave such an error: it is printed, and ends nothing. An error of the drill's own code proves that something
-// which the drill was to do is not done. Where a promise was made tells the two apart: its error may come from anywhere.
+// Tracks unhandled errors in a drill's process. Libraries and swarm-drill may cause them when a disaster
+// breaks a connection, and those are only printed. One from the drill's own code ends the drill, because some
+// of its work was not done. The two are told apart by where the promise was created, since its error may have
+// any stack.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 import type { UnhandledErrors } from '../../drill/runtime.ts';
@@ -10,15 +11,18 @@ import { describeError, DrillError } from '../../support/errors.ts';
 const ORIGIN = Symbol('where it was made');
 type Traced = Promise<unknown> & { [ORIGIN]?: { readonly stack?: string } };
 
-/** Between the call in the drill and the promise that it returns are a few functions. */
+/** Enough stack frames to reach the drill's call from the function that creates the promise. */
 const FRAMES = 10;
 
 let isWatching = false;
 let isTracing = false;
-/** Has a value in all that the file of a drill starts while it is loaded. */
+/** Set in all asynchronous work that a drill file starts while it loads. */
 const ofDrillFile = new AsyncLocalStorage<true>();
 
-/** It takes some microseconds for each promise, and Node.js makes thousands for each import: only the process of a drill with code pays that. */
+/**
+ * Records where each promise is created. That costs microseconds for each, and every import creates
+ * thousands, so only TypeScript drills turn it on.
+ */
 export function traceOrigins(): void {
   if (!isTracing) promiseHooks.onInit(recordOrigin);
   isTracing = true;
@@ -30,7 +34,7 @@ export function loadOwnCode<T>(load: () => Promise<T>): Promise<T> {
   return ofDrillFile.run(true, load);
 }
 
-/** Watches from now on. */
+/** Starts to track unhandled errors. */
 export function watchUnhandled(): UnhandledErrors & { readonly forget: () => void } {
   isWatching = true;
   const thrown: Error[] = [];
@@ -47,7 +51,7 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
         }),
       );
   });
-  // Somebody waited for it later.
+  // A handler was attached later.
   process.on('rejectionHandled', (promise) => rejected.delete(promise));
   process.on('uncaughtException', (cause) => {
     console.error(`uncaught exception: ${describeError(cause)}`);
@@ -70,8 +74,8 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
 }
 
 /**
- * Lets the program go on that only reads the files of drills: the process of the drill meets the same error, and its report says so. Any other
- * error ends the program, as it does without a listener.
+ * Keeps the parent process alive if a drill file causes an unhandled rejection while it loads. The drill's
+ * own process hits the same error, and reports it. Any other rejection still ends the parent.
  */
 export function tolerateDrillFiles(): void {
   process.on('unhandledRejection', (cause) => {
@@ -97,12 +101,12 @@ function recordOrigin(promise: Traced): void {
 
 /** Returns the line of the drill's own code that was running; undefined if there was none. */
 function ownPlace(stack: string | undefined, error: unknown): string | undefined {
-  // A function that waits for something is not running.
+  // Async frames belong to callers that are waiting, not to the code that created the promise.
   const running = stack?.split('\n').filter((line) => !line.startsWith('    at async ')) ?? [];
   const lines = running.flatMap((line) => linesIn(line));
   const own = lines.findIndex(isOwnCode);
   const line = lines[own];
-  // A client that the drill has opened keeps promises of its own about its connection.
+  // A client that the drill opened creates internal promises, which reject when its connection breaks.
   return line === undefined || (own > 1 && isOfConnection(error)) ? undefined : placeOf(line);
 }
 

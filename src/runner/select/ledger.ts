@@ -1,4 +1,5 @@
-// Where commands that only read find the ledger: next to the reports, or on the branch of a CI system, which nothing of this machine joins.
+// Finds the ledger for read-only commands: next to the reports, or on a CI branch. A branch is not merged
+// with the local ledger.
 interface LedgerOptions {
   readonly reports: string;
   readonly ledgerBranch?: string;

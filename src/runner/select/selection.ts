@@ -1,4 +1,4 @@
-// Which drills a run has: by name, tag and last result; then the part of them that this machine runs.
+// Selects the drills of a run by name, tag and last result, and then this machine's shard of them.
 import { DEFAULT_TAGS, type Tag, TAGS } from '../../drill/tags.ts';
 import type { ShardFact } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
@@ -11,13 +11,13 @@ import { findDrills, requireStartable, tryToLoad } from './drill-files.ts';
 import { drillsOfShard, type Shard } from './shard.ts';
 
 export interface Selectors {
-  /** Of drills or files; none selects every drill. */
+  /** Names of drills or files. An empty list selects every drill. */
   readonly names: readonly string[];
   /** Further files, which may be outside of the project. */
   readonly files?: readonly DrillFile[];
-  /** A drill needs one of them; none does not restrict. */
+  /** A drill must have one of these. An empty list selects every drill. */
   readonly tags: readonly Tag[];
-  /** Select nothing if no drill has or had the tags: a schedule may be older than its drills. */
+  /** Allows an empty selection if no drill has or had the tags, because a schedule may be set up before its drills. */
   readonly passWithNoDrills?: boolean | undefined;
   /** Only drills whose last result was not `recovered`. */
   readonly lastFailed: boolean;
@@ -41,13 +41,13 @@ export async function select(selectors: Selectors): Promise<Selection> {
     ...(files.length > 0 && names.length === 0 ? [] : await findDrills(names)),
     ...(await Promise.all(files.map(tryToLoad))).flat(),
   ];
-  // Otherwise it is only about order: a ledger that can't be read doesn't stop a run.
+  // Without `--last-failed`, the history only affects the order, so an unreadable ledger does not stop the run.
   const history = await readLastResults(reports).catch((error: unknown) => {
     if (lastFailed) throw error;
     return new Map() as LastResults;
   });
   const tagged = tags.length === 0 ? named : named.filter((drill) => hasTag(drill, tags));
-  // Drills that ran with this tag must not be lost unnoticed.
+  // If earlier runs had drills with this tag, an empty selection is an error.
   const hadTag = [...history.values()].some(({ result }) => tags.some((tag) => result.tags.includes(tag)));
   if (tagged.length === 0 && selectors.passWithNoDrills && !hadTag) return { drills: [], history };
   if (tagged.length === 0) throw noneTagged(selectors, named);
@@ -61,7 +61,7 @@ export async function select(selectors: Selectors): Promise<Selection> {
   return { drills, history, ...(shard && { shard: { ...shard, selection } }) };
 }
 
-/** A file that can't be loaded may be about any tag, unless they could be read. */
+/** A drill whose file can't be loaded matches every tag, unless its tags could still be read. */
 const hasTag = (drill: Drill, tags: readonly Tag[]): boolean =>
   (drill.mistake !== undefined && drill.plan.tags === undefined) ||
   tagsOf(drill).some((tag) => tags.includes(tag));

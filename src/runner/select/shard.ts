@@ -1,4 +1,4 @@
-// Splits drills between machines that don't know each other: each of them computes the same split and runs its part.
+// Splits drills between machines without coordination: each computes the same split, and runs its shard.
 import type { Drill } from '../../drill/plan.ts';
 import { usage } from '../../support/errors.ts';
 
@@ -9,8 +9,8 @@ export interface Shard {
 }
 
 /**
- * Returns the drills of one shard, in the order in which they came. Drills are dealt out by name, because that is all that the machines
- * are sure to share: each has its own history.
+ * Returns the drills of one shard, in their original order. The split depends only on the names, because each
+ * machine has its own history.
  * @throws DrillError `usage` for a shard that gets no drill
  */
 export function drillsOfShard(drills: readonly Drill[], { index, of }: Shard): Drill[] {

@@ -10,20 +10,20 @@ const DEFAULTS: ts.CompilerOptions = {
   strict: true,
   noImplicitAny: false,
 };
-/** A file that it extends does not exist, can't be read, or extends it. */
+/** The diagnostics for an `extends` that is missing, unreadable or circular. */
 const BROKEN_SETTINGS = [6053, 5083, 18000];
 
 const settings = readSettings(join(PROJECT, 'tsconfig.json'));
 const program = ts.createProgram(process.argv.slice(2), {
   ...settings.options,
   noEmit: true,
-  // What Node.js does with drills, whatever the project builds.
+  // Match how drills are loaded, whatever the project's own build does.
   target: ts.ScriptTarget.ESNext,
   module: ts.ModuleKind.Preserve,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   rootDir: '/',
   skipLibCheck: true,
-  // Node.js wants the endings of files in imports.
+  // Node.js requires file extensions in imports.
   allowImportingTsExtensions: true,
   // The library that the drills get: see src/loader/hooks.mjs.
   paths: {
@@ -33,13 +33,13 @@ const program = ts.createProgram(process.argv.slice(2), {
   },
 });
 
-const authors = program.getSourceFiles().filter(isAuthors);
+const userFiles = program.getSourceFiles().filter(isUserFile);
 /** Drills are modules, also where package.json has "type": "commonjs": see src/loader/hooks.mjs. */
 const ONLY_IN_COMMONJS = [1286, 1287, 1295, 1309, 1470];
 
 const errors = [
   ...settings.errors,
-  ...authors.flatMap((file) => [
+  ...userFiles.flatMap((file) => [
     ...program.getSyntacticDiagnostics(file),
     ...program.getSemanticDiagnostics(file),
   ]),
@@ -50,7 +50,7 @@ console.log(JSON.stringify({ errors: errors.map(format), files } satisfies Check
 function readSettings(path: string) {
   if (!ts.sys.fileExists(path)) return { options: DEFAULTS, errors: [], files: [path] };
   const source = ts.readJsonConfigFile(path, (file) => ts.sys.readFile(file));
-  // Which files the project has is not asked: that can take long.
+  // Skip listing the project's files, which can be slow.
   const host = { ...ts.sys, readDirectory: () => [] };
   const parsed = ts.parseJsonSourceFileConfigFileContent(source, host, PROJECT, undefined, path);
   const { parseDiagnostics } = source as unknown as { parseDiagnostics: readonly ts.Diagnostic[] };
@@ -65,8 +65,8 @@ function declarations(entry: string): string {
   return join(PACKAGE, isClone ? `src/${entry}.ts` : `dist/${entry}.d.ts`);
 }
 
-/** The program's own files have passed before they were released. */
-function isAuthors({ fileName }: ts.SourceFile): boolean {
+/** Whether it is one of the user's files. swarm-drill's own files and libraries need no check. */
+function isUserFile({ fileName }: ts.SourceFile): boolean {
   return !fileName.startsWith(join(PACKAGE, 'src/')) && !/\/(node_modules|\.install-[^/]*)\//.test(fileName);
 }
 

@@ -15,7 +15,7 @@ const WORKER = siblingModule(import.meta, 'type-check-worker');
 /** What the worker prints. */
 export interface CheckedTypes {
   readonly errors: readonly string[];
-  /** Every file that they depend on, which need not exist. */
+  /** Every file that the result depends on, including missing ones. */
   readonly files: readonly string[];
 }
 
@@ -44,8 +44,9 @@ export function startTypeCheck(
 }
 
 /**
- * @param error of the check of types, with a line for each mistake: one in a file that several drills may import is a mistake of each
- * @returns it for each drill that has such a mistake
+ * Returns the error for each drill that it affects. An error outside of the drill files affects all
+ * TypeScript drills, because any may import that file.
+ * @param error from the type check, with one line for each type error
  */
 export function findMistyped(drills: readonly Drill[], error: unknown): (Error | undefined)[] {
   if (!(error instanceof DrillError)) throw error;
@@ -92,8 +93,8 @@ const changesOf = (files: readonly string[]): Readonly<Record<string, number>> =
   Object.fromEntries(files.map((file) => [file, changeOf(file)]));
 
 /**
- * Returns when a file was last changed or moved, in milliseconds of the clock; 0 for a file that does not exist. It is synchronous because
- * there are over a thousand files, and a promise for each costs more than the question.
+ * Returns when a file was last changed or moved, in ms since 1970; 0 if it does not exist. It is synchronous
+ * because there are over a thousand files, and a promise costs more than the `stat`.
  */
 function changeOf(file: string): number {
   try {

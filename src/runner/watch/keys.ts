@@ -1,4 +1,4 @@
-// What a person types while a drill is watched.
+// Handles key presses in `watch`.
 import { spawn } from 'node:child_process';
 
 interface Key {

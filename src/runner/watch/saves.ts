@@ -1,12 +1,15 @@
-// Notices when files are saved. It looks at them a few times a second: events of the file system are missing in shared folders, and editors
-// replace a file in several steps.
+// Detects saved files by polling. File system events are missing in shared directories, and editors replace a
+// file in several steps.
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const PAUSE_MS = 100;
 
-/** When each file was last changed, and its size; a file that is being replaced is not there for a moment. */
-async function look(files: readonly string[]): Promise<readonly string[]> {
+/**
+ * Returns a fingerprint of each file: mtime, inode and size. It is empty for a missing file, such as one that
+ * is being replaced.
+ */
+async function fingerprint(files: readonly string[]): Promise<readonly string[]> {
   return Promise.all(
     files.map(async (file) => {
       const found = await stat(file).catch(() => undefined);
@@ -20,25 +23,25 @@ export interface Saves {
   next(signal: AbortSignal): Promise<number>;
 }
 
-/** @param list returns the files that count now */
+/** @param list returns the files to watch, which may change after each save */
 export async function watchSaves(list: () => readonly string[]): Promise<Saves> {
   let files = list();
-  let known = await look(files);
+  let known = await fingerprint(files);
   return {
     async next(signal) {
       for (;;) {
         const now = list();
-        // Those that came with the last change are as they were read.
+        // A file that is new in the list was just read, so its current state is not a change.
         if (now.join('\n') !== files.join('\n')) {
           const before = new Map(files.map((file, index) => [file, known[index] ?? '']));
-          const seen = await look(now);
+          const seen = await fingerprint(now);
           known = now.map((file, index) => before.get(file) ?? seen[index] ?? '');
           files = now;
         }
-        const seen = await look(files);
+        const seen = await fingerprint(files);
         if (seen.some((one, index) => one !== known[index])) {
           const savedAt = await waitUntilWritten(files, known, seen);
-          known = await look(files);
+          known = await fingerprint(files);
           return savedAt;
         }
         await sleep(PAUSE_MS, undefined, { signal });
@@ -57,7 +60,7 @@ async function waitUntilWritten(
   const began = Date.now();
   for (;;) {
     await sleep(PAUSE_MS / 2);
-    const now = await look(files);
+    const now = await fingerprint(files);
     const isWhole = now.every((one, index) => one === known[index] || (one !== '' && !one.endsWith(' 0')));
     if (now.join() === before.join() && (isWhole || Date.now() - began > 1000)) break;
     before = now;

@@ -1,4 +1,5 @@
-// The process of a watched drill, started by watch.ts. It keeps the lab, and runs the drill again from where a saved change begins to matter.
+// The process of a watched drill, started by watch.ts. It keeps the lab, and reruns the drill from the first
+// part that an edit affects.
 import type { Part } from '../../drill/parts.ts';
 import type { Conditions } from '../../drill/conditions.ts';
 import { WatchedDrill } from '../../drill/watched.ts';
@@ -13,7 +14,7 @@ import {
   type FromWatched,
   type Start,
   type ToDrill,
-  passOnLeftOut,
+  forwardRedactedText,
 } from '../jobs/messages.ts';
 import { createRuntime } from '../jobs/runtime.ts';
 import { forecastRestore } from '../restore-forecast.ts';
@@ -34,7 +35,7 @@ type Event = { readonly type: 'save'; readonly at: number } | { readonly type: '
 
 endWithProgram();
 hideCryptoWarning();
-passOnLeftOut();
+forwardRedactedText();
 traceOrigins();
 const unhandled = watchUnhandled();
 process.once('message', (message) => void serve(message as Start));
@@ -65,7 +66,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
   await using watched = new WatchedDrill({
     openRuntime,
     run: { ...drillOptions(settings, name), reports: settings.directory, unhandled, forecastRestore },
-    // Of checks alone, the verdict says enough.
+    // If only the checks are repeated, the verdict is enough output.
     listen: (event) => (from === 'checks' ? undefined : view.onEvent(tracker, event)),
     onLabLost: (reason) => console.log(asReachedHere(`${name}: ${describeError(reason)}`)),
   });
@@ -88,14 +89,15 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
       const stopping = new AbortController();
       const running = watched.attempt(drill, from, stopping.signal);
       isWhole = await Promise.race([running.then(() => true), next.then(() => false)]);
-      if (isWhole) await tell(savedAt);
+      if (isWhole) await printVerdict(savedAt);
       else {
         const reason = (await next).type === 'stop' ? 'the drill was stopped' : 'it begins anew';
         stopping.abort(new DrillError(reason, { code: 'stopped' }));
         await running;
       }
     }
-    // They are checked beside a restore, and after checks, which would wait for it.
+    // The type check runs in parallel with a restore. If only the checks are repeated, it runs after them, so
+    // that it does not delay them.
     types ??= from && isWhole ? checkTypes() : undefined;
     const event = await next;
     types?.[Symbol.dispose]();
@@ -114,7 +116,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
       const now = await readSources(drill, files);
       const changed = firstChanged(sources, now);
       sources = now;
-      // One that was stopped has no verdict yet.
+      // An interrupted attempt has no verdict yet, so it is finished even if nothing changed.
       from = changed ?? (isWhole ? undefined : 'checks');
       if (!from) console.log(`${name}: saved; no change affects the drill`);
     } catch (error) {
@@ -123,7 +125,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
     }
   }
 
-  async function tell(since: number): Promise<void> {
+  async function printVerdict(since: number): Promise<void> {
     const report = await writeDrillReport(drillOptions(settings, name).dir, null, null);
     const [verdict, ...details] = formatDrill(report, createPalette(process.stdout));
     for (const line of details) console.log(line);
@@ -132,7 +134,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
   }
 }
 
-/** What the lab was opened with. */
+/** The settings that the lab was opened with. A change to them needs a new lab. */
 const imagesOf = ({ images, engineVersion, otherEngineVersions }: Conditions): string =>
   JSON.stringify([images, engineVersion, otherEngineVersions]);
 

@@ -1,4 +1,5 @@
-// Runs one drill again whenever its author saves it: opens the lab, starts the process that keeps the drill, and passes on what is typed.
+// Reruns one drill whenever its author saves it. It opens the lab, starts the drill's process, and forwards
+// key presses.
 import { spawn } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
 import type { Drill } from '../../drill/plan.ts';
@@ -9,7 +10,7 @@ import { usage } from '../../support/errors.ts';
 import { takeLock } from '../../support/lock.mjs';
 import { siblingModule } from '../../support/project.ts';
 import { startDrillProcess } from '../jobs/drill-process.ts';
-import { rememberAside } from '../jobs/remember-aside.ts';
+import { copyHistory } from '../jobs/copy-history.ts';
 import { type RunSettings, settingsIn } from '../jobs/settings.ts';
 import { findOwner } from '../../terminal/confirm.ts';
 import { Interruption, onInterrupt } from '../../terminal/interrupt.ts';
@@ -28,10 +29,10 @@ export interface WatchRequest extends Partial<Pick<RunOptions, 'engineVersion' |
   readonly reports: string;
 }
 
-/** Ends when somebody ends it. @throws DrillError `usage` unless the name is that of one drill */
+/** Runs until the user quits. @throws DrillError `usage` unless the name selects exactly one drill */
 export async function watchDrill(name: string, request: WatchRequest): Promise<void> {
   let drill = await findOne(name);
-  // Two would overwrite each other's journal. The lock ends with this process.
+  // Two watchers would overwrite each other's journal. The lock ends with this process.
   await takeLock(join(request.reports, 'watch', drill.name), {
     waiting: () => console.log(`another process is watching ${drill.name}: waiting until it ends`),
   });
@@ -61,7 +62,7 @@ async function watchInLab(drill: Drill, request: WatchRequest): Promise<boolean>
   const reports = resolve(given);
   const engines = engine === undefined ? [] : [engine];
   const run = settingsIn(join(reports, 'watch'), { ...requested, engines });
-  await rememberAside(reports, run.directory, drill.name);
+  await copyHistory(reports, run.directory, drill.name);
   const print = (line: string): void => console.log(audienceOf(process.stdout).show(line, drill.name));
   await using opened = await openLabFor(drill, run, print);
   const [lab] = opened.labs;

@@ -1,4 +1,4 @@
-// Finds out what a change of a drill's files is about: from which part on the drill has to run again.
+// Finds the first part of a drill that an edit affects.
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -8,10 +8,10 @@ import { type Part, PARTS } from '../../drill/parts.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { readYaml } from '../../support/yaml.ts';
 
-/** Everything that decides what a part does, as one text. */
+/** For each part, a text that changes whenever its behaviour may change. */
 export type Sources = Readonly<Record<Part, string>>;
 
-/** Fields of a plan that the parts before do not see. Any other field changes the lab. */
+/** The first part that each field of a plan affects. Any other field affects the lab. */
 const PART_OF: Readonly<Record<string, Part>> = {
   restore: 'recovery',
   runbook: 'recovery',
@@ -30,7 +30,7 @@ const PART_OF: Readonly<Record<string, Part>> = {
   tests: 'checks',
 };
 
-/** Returns the first part that does something else now; undefined if none does. */
+/** Returns the first part whose sources have changed; undefined if none has. */
 export const firstChanged = (before: Sources, now: Sources): Part | undefined =>
   PARTS.find((part) => before[part] !== now[part]);
 
@@ -44,7 +44,7 @@ export async function readSources({ file, plan }: Drill, files: readonly string[
   const own = texts.get(file) ?? '';
   const isModule = (path: string): boolean => /\.[cm]?[jt]s$/i.test(path);
   const fields = isModule(file) ? splitModule(file, texts) : splitDefinition(own);
-  // What is no module was read to deploy something, or is the runbook.
+  // A file that is not a module is either the runbook, or an input of the deployment.
   const [runbook, others] = [true, false].map((isRunbook) =>
     [...texts].filter(
       ([path]) => path !== file && !isModule(path) && (path === plan.runbook?.file) === isRunbook,
@@ -63,7 +63,7 @@ function splitDefinition(text: string): Sources {
   return { lab: of('lab'), recovery: of('recovery'), checks: of('checks') };
 }
 
-/** What stands outside of the plan counts for each part that uses it. */
+/** Code outside of the plan counts as a source of each part that uses it. */
 function splitModule(file: string, texts: ReadonlyMap<string, string>): Sources {
   const source = ts.createSourceFile(file, texts.get(file) ?? '', ts.ScriptTarget.Latest, true);
   const printer = ts.createPrinter({ removeComments: true });

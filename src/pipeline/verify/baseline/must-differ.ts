@@ -1,4 +1,4 @@
-// Turns checks round, for drills that show what does not come back: they are green as long as it doesn't.
+// Inverts checks, for drills that show what a backup does not restore. They pass as long as it is not restored.
 import type { Check } from '../../../model/check.ts';
 import { MUST_DIFFER } from '../../../model/must-differ.ts';
 import { usage } from '../../../support/errors.ts';
@@ -13,10 +13,10 @@ import { suggestNames } from '../../../support/nearest-name.ts';
 export function mustDiffer(checks: readonly Check[], names: readonly string[]): Check[] {
   const known = checks.map(({ name }) => name);
   for (const name of names) if (!known.includes(name)) throw unknown(name, known);
-  return checks.map((check) => (names.includes(check.name) ? turnRound(check) : check));
+  return checks.map((check) => (names.includes(check.name) ? invert(check) : check));
 }
 
-const turnRound = (check: Check): Check => ({
+const invert = (check: Check): Check => ({
   ...check,
   name: check.name + MUST_DIFFER.suffix,
   kind: undefined,

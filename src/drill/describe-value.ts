@@ -1,10 +1,10 @@
-// Names a value that a drill's own code returned in the place of another one, for the sentence that says what was expected.
+// Describes an unexpected value from a drill's own code, for messages of the form "expected X, got Y".
 
-/** A text that is only a number in quotes is shown: others may have data of production in them. */
+/** Only numeric strings are shown. Other strings may contain production data. */
 const NUMBER_IN_QUOTES = /^[\d\s.,+-]{0,20}$/;
 
 /** Returns e.g. `NaN`, `the text "12"`, `a promise (is an \`await\` missing?)`. */
-export function whatCame(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (isPromise(value)) return 'a promise (is an `await` missing?)';
   if (typeof value === 'string') return NUMBER_IN_QUOTES.test(value) ? `the text "${value}"` : 'a text';
   if (typeof value === 'bigint') return `${value}n`;

@@ -1,12 +1,15 @@
-// What earlier backups had, for a drill whose run does not count: it reads a copy, and changes only that.
+// Gives a drill a scratch copy of the history of earlier backups, for runs that must not change the real one.
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MEMORIES } from '../../pipeline/verify/trends/memories.ts';
 import { ignoreReports } from '../ignore-reports.ts';
 
-/** What earlier backups had is compared as in a run, and what this drill finds stays out of it. */
-export async function rememberAside(reports: string, directory: string, drill: string): Promise<void> {
+/**
+ * Copies the history into `directory`. The drill compares with it as usual, but records its findings only in
+ * the copy.
+ */
+export async function copyHistory(reports: string, directory: string, drill: string): Promise<void> {
   await ignoreReports(reports);
   for (const fileOf of MEMORIES) {
     const aside = fileOf(directory, drill);
