@@ -67,14 +67,14 @@ const ofBaseline = (...paths: string[]): string[] => paths.map((path) => `pipeli
 export const COMPARISON_RULES = {
   files: [...ofBaseline('compare/', 'files/'), 'model/access.ts'],
   databases: [
-    ...ofBaseline('compare/', 'stack/logins.ts', 'stack/read-databases.ts'),
+    ...ofBaseline('compare/', 'stack/logins.ts', 'databases/read-databases.ts'),
     'pipeline/deploy/logins.ts',
     ...DATABASE_RULES.items,
   ],
 };
 
 const OF_STACK_DATABASES = [
-  ...ofBaseline('stack/stack-database.ts', 'stack/database-checks.ts'),
+  ...ofBaseline('stack/stack-database.ts', 'databases/database-checks.ts'),
   ...COMPARISON_RULES.databases,
 ];
 
@@ -93,6 +93,10 @@ export const CHECK_RULES = {
 /** The rules of the built-in checks that have no kind, because ledgers know them by their names. */
 export const NAMED_RULES = {
   attemptFailed: ['pipeline/verify/baseline/attempt-failed.ts'],
+  database: [
+    ...ofBaseline('databases/database.ts', 'databases/database-checks.ts'),
+    ...COMPARISON_RULES.databases,
+  ],
   inventory: [
     'pipeline/verify/baseline/inventory.ts',
     'pipeline/verify/baseline/stack/rebuilt-inventory.ts',

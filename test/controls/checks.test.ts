@@ -65,7 +65,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'rows match',
       broken: 'one note of one receipt is changed',
-      sees: [/^row of receipts: seed-/],
+      sees: [{ code: 'rows-changed', params: { table: 'receipts', rows: 1 } }],
       ...inDatabase(
         "UPDATE receipts SET note = note || '!' WHERE number = 1500",
         'UPDATE receipts SET note = left(note, -1) WHERE number = 1500',
@@ -74,7 +74,8 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'sequences continue',
       broken: 'the sequence of receipt numbers starts again at 1',
-      sees: [/receipt_numbers/],
+      sees: [{ code: 'counter-lower', params: { name: 'sequence receipt_numbers' } }],
+      also: ['next receipt number is unused'],
       ...inDatabase(
         "SELECT setval('receipt_numbers', 1)",
         "SELECT setval('receipt_numbers', (SELECT max(number) FROM receipts))",
@@ -92,7 +93,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'schema matches',
       broken: 'a function runs with the rights of its owner',
-      sees: [/pg_proc public\.receipt_balances\(\)\.prosecdef: was false, is true/],
+      sees: [/function receipt_balances\(\) .*\(prosecdef was false, is true\)/],
       ...inDatabase(
         'ALTER FUNCTION receipt_balances() SECURITY DEFINER',
         'ALTER FUNCTION receipt_balances() SECURITY INVOKER',
@@ -101,13 +102,14 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'roles and grants match',
       broken: 'everyone may create schemas in the database',
-      sees: [/pg_database ledger\.datacl/],
+      sees: [/the CREATE privilege of all roles \(PUBLIC\) on database ledger/],
       ...inDatabase('GRANT ALL ON DATABASE ledger TO PUBLIC', 'REVOKE CREATE ON DATABASE ledger FROM PUBLIC'),
     },
     {
       check: 'roles and grants match',
       broken: 'the application may delete',
-      sees: [/ledger_app/],
+      sees: [/the DELETE privilege of role ledger_app on table receipts/],
+      also: ['forbidden statements are refused'],
       ...inDatabase(
         'GRANT DELETE ON receipts, postings TO ledger_app',
         'REVOKE DELETE ON receipts, postings FROM ledger_app',
@@ -226,6 +228,23 @@ const groups: readonly (readonly Control[])[] = [
         await rollBack(restored, 'ledger_web');
         await docker(restored, 'secret', 'rm', 'other_key');
       },
+    },
+    {
+      check: 'next receipt number is unused',
+      broken: 'a receipt has a number that the sequence has yet to give out',
+      sees: [/expected at least 1000000000, which is in use/],
+      ...inDatabase(
+        `INSERT INTO receipts (id, number) VALUES ('probe-ahead', 1000000000);
+         INSERT INTO postings (receipt_id, account_id, amount) VALUES ('probe-ahead', 1, 5), ('probe-ahead', 2, -5)`,
+        `DELETE FROM postings WHERE receipt_id = 'probe-ahead'; DELETE FROM receipts WHERE id = 'probe-ahead'`,
+      ),
+    },
+    {
+      check: 'forbidden statements are refused',
+      broken: 'the reporting role may not log in',
+      sees: [/^ledger_report can't log in/],
+      also: ['roles and grants match'],
+      ...inDatabase('ALTER ROLE ledger_report NOLOGIN', 'ALTER ROLE ledger_report LOGIN'),
     },
     {
       check: 'inventory matches',

@@ -145,7 +145,7 @@ test('recovers: the worker with the files is lost; checks with other options can
   }));
   expectRecovered(report);
   expect(tried).toMatchObject([
-    { result: 'fail', differences: [expect.stringMatching(/^row of receipts: seed-/)] },
+    { result: 'fail', reasons: [{ code: 'rows-changed', params: { table: 'receipts', rows: 1 } }] },
     { result: 'fail', reasons: [{ code: 'write-after-backup-missing', params: { id: 'never-written' } }] },
     { result: 'fail', reasons: [{ code: 'root-certificate-changed' }] },
     { result: 'fail', reasons: [{ code: 'identity-changed', subject: 'cluster' }] },

@@ -43,9 +43,7 @@ test('dumps a database without its roles, and verifies it as the superuser', asy
   });
   expect(failedChecks(report)).toContain('roles and grants match');
   expect(failedChecks(report)).not.toContain('rows match');
-  expect(differencesOf(report, 'roles and grants match')).toContain(
-    'access: pg_authid ledger_app is missing',
-  );
+  expect(differencesOf(report, 'roles and grants match').join('\n')).toMatch(/role ledger_app/);
   expect(report.verdict).toBe('not-recovered');
 });
 

@@ -45,7 +45,8 @@ export async function outcomeOfFaults(
     ...plan,
     verify(context) {
       const restored = context.restored as RestoredLedger;
-      const own = plan.verify(context);
+      // The checks of a database share one reading, so each fault gets new ones.
+      const own = (): readonly Check[] => plan.verify(context);
       const tryFaults: Check = {
         name: 'every fault was tried',
         required: true,
@@ -55,14 +56,14 @@ export async function outcomeOfFaults(
           for (const { harm, repair } of faults) {
             await harm(restored);
             const results: CheckResult[] = [];
-            for (const check of [...own, ...more(restored)]) results.push(await runCheck(check));
+            for (const check of [...own(), ...more(restored)]) results.push(await runCheck(check));
             seen.push(results as unknown as Report['checks']);
             await repair(restored);
           }
           return { compared: faults.length, differences: [] };
         },
       };
-      return [tryFaults, ...own];
+      return [tryFaults, ...own()];
     },
   }));
   const missing = (): never => {

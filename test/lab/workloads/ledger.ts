@@ -1,6 +1,6 @@
 // The ledger itself, on a swarm of one node: what drills rely on must be true before anything is lost.
 import { beforeAll, expect, test } from 'vitest';
-import type { LedgerContents } from '../../../fixtures/ledger/contents.ts';
+import type { LedgerContents } from '../../../fixtures/ledger/checks.ts';
 import { ledger, type Ledger } from '../../../fixtures/ledger/ledger.ts';
 import type { Observation } from '../../../src/model/check.ts';
 import type { SwarmLab } from '../../support/swarm-lab.ts';
@@ -77,13 +77,26 @@ export function ledgerTests(lab: SwarmLab): void {
 
   const note = (text: string): string => `UPDATE receipts SET note = '${text}' WHERE number = 1500`;
 
-  test('names the row of a small table that changed', async () => {
-    await sql(note('as it was'));
+  test.for([
+    ['rows-changed', note('changed'), note('as it was')],
+    ['rows-lost', `DELETE FROM receipts WHERE id = 'alone'`, 'SELECT'],
+    ['rows-added', `INSERT INTO receipts (id) VALUES ('one more')`, 'SELECT'],
+  ] as const)('names the table with a single row that differs: %s', async ([code, change, undo]) => {
+    await sql(`${note('as it was')}; INSERT INTO receipts (id) VALUES ('alone') ON CONFLICT DO NOTHING`);
+    expect(await seenAfter(await shop.contents(), 'rows match', change, undo)).toMatchObject({
+      mismatched: 1,
+      reasons: [{ code, params: { table: 'receipts', rows: 1 } }],
+    });
+  });
+
+  test('finds a password that was changed', async () => {
     const baseline = await shop.contents();
-    const seen = await seenAfter(baseline, 'rows match', note('changed'), note('as it was'));
-    expect(seen).toMatchObject({
-      differences: [expect.stringMatching(/^row of receipts: seed-[0-9a-f]{32}: was/)],
-      detail: expect.stringMatching(/^receipts differs in 1 row \(expected (\d+) rows, got \1\)$/),
+    const [{ hash } = {}] = await sql(
+      `SELECT rolpassword AS hash FROM pg_authid WHERE rolname = 'ledger_report'`,
+    );
+    const set = (password: unknown): string => `ALTER ROLE ledger_report PASSWORD '${String(password)}'`;
+    expect(await seenAfter(baseline, 'roles and grants match', set('other'), set(hash))).toMatchObject({
+      reasons: [{ code: 'password-hash-changed', is: 'fault', params: { names: ['ledger_report'] } }],
     });
   });
 
@@ -108,42 +121,11 @@ export function ledgerTests(lab: SwarmLab): void {
       compared: expect.any(Number),
       differences: [],
     });
+    expect(await seenAfter(baseline, 'schema matches', change, undo)).toMatchObject({
+      reasons: [{ code: 'definition-added', params: { name: 'the settings of the database' } }],
+    });
     expect(await seenAfter(baseline, 'roles and grants match', change, undo)).toMatchObject({
-      differences: expect.arrayContaining([
-        expect.stringMatching(/^access: pg_db_role_setting ledger/),
-        expect.stringMatching(/^access: pg_db_role_setting postgres/),
-      ]),
-    });
-  });
-
-  test('names the bucket of a large table in which a row changed or is missing', async () => {
-    await sql(
-      `INSERT INTO receipts (id, note) SELECT 'many-' || i, 'note' FROM generate_series(1, 6000) AS i`,
-    );
-    await sql(note('as it was'));
-    const baseline = await shop.contents();
-    expect(baseline.tables['receipts']).not.toHaveProperty('named');
-    expect(baseline.tables['accounts']).toHaveProperty('named');
-    expect(await seenAfter(baseline, 'rows match', 'SELECT', 'SELECT')).toMatchObject({ differences: [] });
-    const changed = await seenAfter(baseline, 'rows match', note('changed'), note('as it was'));
-    expect(changed).toMatchObject({
-      differences: [
-        expect.stringMatching(
-          /^rows of receipts whose key's MD5 begins with [0-9a-f]{3}: still \d+, but not the same$/,
-        ),
-      ],
-      detail: expect.stringMatching(/^receipts differs in 1 bucket \(expected (\d+) rows, got \1\)$/),
-    });
-    const gone = await seenAfter(
-      baseline,
-      'rows match',
-      `DELETE FROM receipts WHERE id = 'many-1'`,
-      `INSERT INTO receipts (id, note) VALUES ('many-1', 'note')`,
-    );
-    expect(gone).toMatchObject({
-      differences: [
-        expect.stringMatching(/^rows of receipts whose key's MD5 begins with 07b: expected \d+, got \d+$/),
-      ],
+      reasons: [{ code: 'grants-changed', params: { names: ['the settings of role postgres'] } }],
     });
   });
 

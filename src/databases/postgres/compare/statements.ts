@@ -27,7 +27,9 @@ const digest = (text: string): string => `left(md5(${text}), ${DIGITS})`;
 
 /** Each table is read by a statement of its own: the server has room for some thousand locks only. */
 export function selectRows(own: RegExp | undefined): string {
-  const orOwn = own ? `CASE WHEN line ~ ${quoteLiteral(own.source)} THEN '${OWN_ROW}' ELSE %s END` : '%s';
+  // The text becomes part of a template of `format`.
+  const pattern = own && quoteLiteral(own.source).replaceAll('%', '%%');
+  const orOwn = pattern ? `CASE WHEN line ~ ${pattern} THEN '${OWN_ROW}' ELSE %s END` : '%s';
   return `
   SELECT format($$SELECT json_build_array('table', %L, %L)$$, name, CASE relkind WHEN 'm' THEN 'derived rows' ELSE 'rows' END),
     format($copy$COPY (SELECT ${orOwn} FROM (SELECT ROW(%s)::text AS line, ROW(%s)::text AS key, t.xmin AS version FROM ONLY %s AS t OFFSET 0) AS lines) TO STDOUT$copy$,

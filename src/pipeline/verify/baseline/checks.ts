@@ -1,6 +1,7 @@
 // The checks that a drill author can choose from: each compares the restored swarm with the baseline or with a number.
 export { newNetworksFromPool } from './swarm/address-pool.ts';
 export { attemptFailed } from './attempt-failed.ts';
+export { databaseMatches } from './databases/database.ts';
 export { filesMatch } from './files/files.ts';
 export { identityMatches, rootCertificateStable } from './swarm/identity.ts';
 export { inventoryMatches } from './inventory.ts';

@@ -37,6 +37,9 @@ export const found = defineFindings({
     advice: 'Back it up with its own tool, or stop the application while it is copied',
   }),
   'baseline-unreadable': ({ error }: { error: string }) => `the baseline could not be read: ${error}`,
+  'no-tables-to-compare': () => 'the database had no tables before the backup: add test data in `seed`',
+  'no-accounts-to-compare': () =>
+    'the server has no accounts other than those of its image, or the drill may not read them',
 
   'table-missing': ({ table, rows, database, advice }: Omit<Rows, 'of'>) => ({
     text: `table ${table} (${count(rows, 'row')}) of ${database} was not restored`,
@@ -108,3 +111,7 @@ export const found = defineFindings({
     advice: declareLost('roles and grants'),
   }),
 });
+
+/** The detail of a check of a database that passes. */
+export const allEqual = (tables: number, rows: number): string =>
+  `${count(tables, 'table')} with ${count(rows, 'row')}, all equal`;

@@ -10,7 +10,7 @@ import { describePosition } from '../../../../project/compose/names.ts';
 import { notChecked, observed, unproven } from '../../../../model/observation.ts';
 import { DrillError, reasonOf } from '../../../../support/errors.ts';
 import type { Policy } from '../compare/aspects.ts';
-import { describeDatabase, missingTables } from '../compare/describe-database.ts';
+import { databaseSubject, type Subject } from '../compare/subject.ts';
 import { found } from '../compare/wording.ts';
 import { describeFiles, notRestored } from '../files/describe-files.ts';
 import { nameOfDatabase } from '../files/entry.ts';
@@ -19,7 +19,7 @@ import type { FileManifest } from '../files/manifest.ts';
 import { labelOf } from '../stack/data-mounts.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
-import { observe, type Subject, type Version } from './observe.ts';
+import { type JobSubject, observe, type Version } from './observe.ts';
 import type { Turn } from './rewrites/rewrites.ts';
 import type { Snapshot } from './snapshot.ts';
 import { found as foundOfFailure } from './wording.ts';
@@ -65,7 +65,7 @@ export const survivorChecks = (
   baseline: Omit<Baseline, 'hasStarted'> & Required<Pick<Baseline, 'survivors'>>,
 ): Check[] => listChecks({ ...baseline, before: baseline.after, after: baseline.before, hasStarted: true });
 
-const survivalOf = ({ survivors }: Baseline, subject: string): Subject['survived'] =>
+const survivalOf = ({ survivors }: Baseline, subject: string): JobSubject['survived'] =>
   survivors && (survivors.isDamaged(subject) ? 'damaged' : 'untouched');
 
 const listChecks = (baseline: Baseline): Check[] => [
@@ -112,7 +112,16 @@ const addToJob = (key: string, { hasStarted }: Baseline): string =>
 /** The application keeps running during the job, so the backup may have more than the baseline. */
 const policyOf = ({ loses }: Baseline): Policy => ({ loses, toleratesExtra: true });
 
-const startOf = ({ hasStarted, turn, rewrites = [] }: Baseline) => ({ hasStarted, turn, rewrites });
+/** Adds what the drill knows about the job and the disaster. @param path as `rewrites` names the subject */
+const inJob = (baseline: Baseline, subject: Subject, path: string) => ({
+  ...subject,
+  path,
+  hasStarted: baseline.hasStarted,
+  turn: baseline.turn,
+  rewrites: baseline.rewrites ?? [],
+  survived: survivalOf(baseline, subject.name),
+  policy: policyOf(baseline),
+});
 
 const rowsCheck = (subject: string, observeRows: Check['observe']): Check => ({
   kind: 'baseline-rows',
@@ -125,13 +134,10 @@ const rowsCheck = (subject: string, observeRows: Check['observe']): Check => ({
   observe: observeRows,
 });
 
-/** @param label its name in a sentence @param advice if the backup has nothing of it */
-function databaseSubject(
+function versionsOfDatabase(
   baseline: Baseline,
-  label: string,
-  advice: string | undefined,
   [unseeded, before, after, ...restored]: readonly (Reading | undefined)[],
-): Omit<Subject, 'name' | 'path' | 'unit' | 'hasTarget' | 'survived'> {
+): Pick<JobSubject, 'unseeded' | 'before' | 'after' | 'restored'> {
   const toVersion = ({ items, markers, error, bytes }: Reading): Version => ({
     items: () => [items],
     error,
@@ -141,16 +147,10 @@ function databaseSubject(
     isCurrent: markers.some((id) => id === baseline.survivors?.lastMarker),
   });
   return {
-    label,
     unseeded: unseeded && toVersion(unseeded),
     before: before && toVersion(before),
     after: after && toVersion(after),
     restored: restored.flatMap((one) => (one ? toVersion(one) : [])),
-    policy: policyOf(baseline),
-    ...startOf(baseline),
-    describe: (tally) => describeDatabase(tally, label),
-    describeLoss: (tally) =>
-      found('database-not-restored', { database: label, advice, ...missingTables(tally) }),
   };
 }
 
@@ -185,12 +185,10 @@ function databaseCheck(
     const readings = [unseeded, before, after, restored].map((one) =>
       one instanceof DrillError ? undefined : one?.get(name),
     );
+    const subject = databaseSubject({ name: key, label, unit: name === '' ? 'key' : 'row' }, advice);
     return observe({
-      ...databaseSubject(baseline, label, advice, readings),
-      name: key,
-      path: key,
-      survived: survivalOf(baseline, key),
-      unit: name === '' ? 'key' : 'row',
+      ...inJob(baseline, subject, key),
+      ...versionsOfDatabase(baseline, readings),
       hasTarget,
     });
   });
@@ -215,6 +213,16 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
     isCurrent:
       files.markers?.some((one) => one.id === baseline.survivors?.lastMarker && one.node === node) ?? false,
   });
+  const subject: Subject = {
+    name: name + where,
+    label,
+    unit: 'file',
+    describe: (tally) =>
+      describeFiles(tally, { mount: label + where, ifUnneeded: (path) => declareEmpty(`${name}/${path}`) }),
+    describeLoss: (tally) =>
+      findJobElsewhere(mount, node, baseline) ??
+      notRestored(tally, `${label} on ${node}`, adviceFor(mount, node, baseline)),
+  };
   const files: Check = {
     kind: 'baseline-files',
     ruleFiles: [OWN_RULES, ...COMPARISON_RULES.files],
@@ -226,41 +234,21 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
       'files that changed during the backup job, timestamps, or that there are no additional files',
     observe: () =>
       observe({
-        name: name + where,
-        path: name,
-        label,
+        ...inJob(baseline, subject, name),
         unseeded: unseeded && toVersion(unseeded),
         before: before && toVersion(before),
         after: after && toVersion(after),
         restored: restored.map(toVersion),
-        unit: 'file',
         hasTarget,
-        ...startOf(baseline),
-        survived: survivalOf(baseline, name + where),
         policy: { ...policyOf(baseline), dropped: (path) => dropped?.(source, path) ?? [] },
-        describe: (tally) =>
-          describeFiles(tally, {
-            mount: label + where,
-            ifUnneeded: (path) => declareEmpty(`${name}/${path}`),
-          }),
-        describeLoss: (tally) =>
-          findJobElsewhere(mount, node, baseline) ??
-          notRestored(tally, `${label} on ${node}`, adviceFor(mount, node, baseline)),
       }),
   };
   const databases = [...(before?.databases?.keys() ?? [])].map((path) => {
     const file = nameOfDatabase(name, path);
     const readings = [unseeded, before, after, ...restored].map((one) => one?.databases?.get(path));
-    const subject = databaseSubject(baseline, `database ${file}${where}`, undefined, readings);
+    const database = databaseSubject({ name: file + where, label: `database ${file}${where}` }, undefined);
     return rowsCheck(file + where, () =>
-      observe({
-        ...subject,
-        name: file + where,
-        path: file,
-        unit: 'row',
-        hasTarget,
-        survived: survivalOf(baseline, file + where),
-      }),
+      observe({ ...inJob(baseline, database, file), ...versionsOfDatabase(baseline, readings), hasTarget }),
     );
   });
   return [files, ...databases];

@@ -6,8 +6,8 @@ import { notChecked, observed, unproven } from '../../../../model/observation.ts
 import { count } from '../../../../support/count.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { compare, type Versions } from '../compare/compare.ts';
-import { compareUnreadable, unreadable } from '../compare/compare-databases.ts';
-import { countData, type Described, observeTally } from '../compare/observe.ts';
+import { type Described, observeTally } from '../compare/observe.ts';
+import { type Copy, mismatchedIn, observeCopies, type Subject, summarise } from '../compare/subject.ts';
 import { Tally } from '../compare/tally.ts';
 import { found as foundOfData } from '../stack/wording/data.ts';
 import { showPath } from '../files/entry-list.ts';
@@ -16,14 +16,10 @@ import { found as foundOfStart } from './rewrites/wording.ts';
 import { found } from './wording.ts';
 
 /** A database or a copy of a mount at one time. */
-export interface Version {
+export interface Version extends Copy {
   readonly items: () => Items;
   /** Two versions with the same digest have the same items. */
   readonly digest?: string;
-  /** Why it could not be read to its end. */
-  readonly error?: string | undefined;
-  /** As `Reading` has it. */
-  readonly bytes?: string | undefined;
   /** Whether it has the marker that was written into it before the job. */
   readonly hasMarker: boolean;
   readonly hasAnyMarker: boolean;
@@ -31,19 +27,15 @@ export interface Version {
   readonly isCurrent: boolean;
 }
 
-export interface Subject {
-  readonly name: string;
+export interface JobSubject extends Subject {
   /** As `rewrites` in the drill names it. */
   readonly path: string;
-  /** In a sentence. */
-  readonly label: string;
   readonly before: Version | undefined;
   readonly after: Version | undefined;
   /** Before the fixtures were loaded. */
   readonly unseeded: Version | undefined;
   /** A mount may have a copy on each node. One of them has to match. */
   readonly restored: readonly Version[];
-  readonly unit: 'row' | 'file' | 'key';
   readonly hasTarget: boolean;
   readonly hasStarted: boolean;
   readonly turn: Turn | undefined;
@@ -52,33 +44,23 @@ export interface Subject {
   /** Set for data that was not restored. Of data that the failure has `damaged`, no change is put down to the application. */
   readonly survived: 'untouched' | 'damaged' | undefined;
   readonly policy: Policy;
-  readonly describe: (tally: Tally) => Described;
-  /** For data of which the backup has nothing. */
-  readonly describeLoss: (tally: Tally) => Finding;
 }
 
-export async function observe(subject: Subject): Promise<Observation> {
+export async function observe(subject: JobSubject): Promise<Observation> {
   const { path, before, restored, hasStarted, turn, survived } = subject;
   const hasCounts = subject.unit === 'key' && (survived === 'untouched' || turn !== undefined);
   // When MariaDB starts, it gives back the numbers that a bulk insert has reserved and not used.
   const policy: Policy =
     survived === 'untouched' && !hasCounts ? { ...subject.policy, skips: ['sequences'] } : subject.policy;
   if (!before) return notChecked(foundOfData('not-in-baseline'));
-  const error = before.error ?? subject.after?.error;
-  if (error !== undefined)
-    return compareUnreadable(
-      error,
-      before.bytes,
-      restored.map(({ bytes }) => bytes),
-    );
   // What the job has wiped, with its marker, must all be in the backup.
   const isWiped = before.hasMarker && !subject.after?.hasMarker;
   const isUnchanged = before.digest !== undefined && before.digest === subject.after?.digest;
   const after = isWiped || isUnchanged ? undefined : subject.after;
   const isRewritten = hasStarted && survived !== 'damaged';
   const rewriting = { path, declared: subject.rewrites, turn, hasCounts };
-  const results: Observation[] = [];
-  for (const copy of restored.length > 0 ? restored : [undefined]) {
+  const readability = { error: before.error ?? subject.after?.error, bytes: before.bytes };
+  const best = await observeCopies(subject, readability, restored, async (copy) => {
     const versions = (): Versions => ({
       before: before.items(),
       after: after?.items(),
@@ -88,13 +70,8 @@ export async function observe(subject: Subject): Promise<Observation> {
     const tally = new Tally();
     const rewrites = isRewritten ? await judgeRewrites(versions(), rewriting, tally.take) : undefined;
     await compare(versions(), policy, rewrites?.take ?? tally.take);
-    results.push(
-      copy?.error === undefined
-        ? judge(subject, copy, tally, rewrites)
-        : unreadable(subject.label, copy.error),
-    );
-  }
-  const best = results.reduce((a, b) => (mismatchedIn(b) < mismatchedIn(a) ? b : a));
+    return judge(subject, copy, tally, rewrites);
+  });
   const lacksMarker = before.hasMarker && !restored.some(({ hasAnyMarker }) => hasAnyMarker);
   if (
     survived === 'untouched' &&
@@ -110,26 +87,20 @@ export async function observe(subject: Subject): Promise<Observation> {
   return 'unproven' in best || best.compared > 0 ? best : notChecked(foundOfData('no-stable-data'));
 }
 
-const mismatchedIn = (seen: Observation): number =>
-  'unproven' in seen ? 0 : (seen.mismatched ?? seen.differences.length);
-
 function judge(
-  subject: Subject,
+  subject: JobSubject,
   restored: Version | undefined,
   tally: Tally,
   rewrites: Rewrites | undefined,
 ): Observation {
-  const { name, unit, before, after, hasTarget, hasStarted, turn, survived } = subject;
+  const { unit, before, after, hasTarget, hasStarted, turn, survived } = subject;
   const wasMarked = Boolean(before?.hasMarker && after?.hasMarker);
   const lacksMarker = wasMarked && !restored?.hasMarker;
-  const amounts = tally.amountsOf(unit === 'file' ? 'file' : 'row');
-  const { equal, changed, missing, notCompared } = amounts;
+  const { equal, changed } = tally.amountsOf(unit === 'file' ? 'file' : 'row');
   // Without an entry in `restore` or a runbook, equal data comes from the image, the project or an init script.
   const isFromBackup = turn === 'after-start' || ((hasTarget || hasStarted) && equal + changed > 0);
   const isLost = (!restored && tally.mismatched > 0) || (lacksMarker && !isFromBackup);
-  const ofRestore = isLost
-    ? { faults: [subject.describeLoss(tally)], warnings: [] }
-    : subject.describe(tally);
+  const { described: ofRestore, data } = summarise(subject, tally, { isLost });
   const ofFailure =
     survived && ofRestore.faults.length > 0
       ? { ...ofRestore, faults: [describeDamage(subject, tally)] }
@@ -137,14 +108,13 @@ function judge(
   const described = rewrites && !isLost ? addRewrites(ofFailure, subject, restored, rewrites) : ofFailure;
   const hasMarker = wasMarked && !lacksMarker;
   const compared = Math.max(tally.compared, described.faults.length) + Number(hasMarker);
-  const lost = { equal: 0, changed: 0, added: 0, missing: equal + changed + missing, notCompared };
   const withoutMarker = {
     what: "the drill's marker: the job does not back it up, and may also miss new data",
     count: 1,
   };
   return observeTally(tally, described, {
     compared,
-    data: countData(name, `${unit}s`, isLost ? lost : amounts),
+    data,
     excluded: lacksMarker && !survived && described.faults.length === 0 ? [withoutMarker] : [],
     summary:
       equal > 0 || hasMarker
@@ -156,7 +126,7 @@ function judge(
 /** Names the application as the cause if the data is known to have reached it, or if a file was emptied. */
 function addRewrites(
   described: Described,
-  { label: subject, turn, survived }: Subject,
+  { label: subject, turn, survived }: JobSubject,
   restored: Version | undefined,
   rewrites: Rewrites,
 ): Described {

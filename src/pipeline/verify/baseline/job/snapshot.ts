@@ -8,7 +8,7 @@ import type { Node } from '../../../../lab/swarm/node/node.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { type FileManifest, readMounts } from '../files/manifest.ts';
 import type { Logins } from '../../../deploy/logins.ts';
-import { readDatabases } from '../stack/read-databases.ts';
+import { readDatabases } from '../databases/read-databases.ts';
 import { readServerData, toReading } from '../stack/server-data.ts';
 import { inspectContainers } from '../stack/service-containers.ts';
 import { withServer } from './connect.ts';
@@ -75,7 +75,7 @@ async function readServer(
   const names = databases.map(({ name }) => name);
   if (runsSql(service))
     return withServer(session.swarm, service, 'read the rows', (source) =>
-      readDatabases(source, names, logins, { users, excluded }),
+      readDatabases(source, names, logins.passwords, { users, excluded }),
     );
   return new Map(
     isCountable(service) ? [['', toReading(await readServerData(session, service, excluded))]] : [],

@@ -9,7 +9,7 @@ import { DrillError, finding } from '../../../../support/errors.ts';
 import { once } from '../../../../support/once.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { asKey, type DataMount, labelOf } from './data-mounts.ts';
-import { rowsCheck, policyIn } from './database-checks.ts';
+import { databaseFileCheck, policyIn } from '../databases/database-checks.ts';
 import { locateMount, successorOf } from './locate-mount.ts';
 import { RECORDS_DIRECTORY } from '../../../../model/own-writes.ts';
 import { type Uncompared, adviceIfEmpty } from './other-data.ts';
@@ -95,7 +95,7 @@ export function mountFileChecks(
       const file = baseline.areNamesHidden
         ? `${name} (database file ${index + 1})`
         : nameOfDatabase(name, path);
-      return rowsCheck({
+      return databaseFileCheck({
         name: node === undefined ? file : `${file} on ${node}`,
         label: `database ${file}`,
         before,

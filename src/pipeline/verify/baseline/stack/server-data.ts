@@ -13,9 +13,8 @@ import { countWhenReady } from '../../../restore/load/count-service.ts';
 import { readLogin } from '../../../restore/load/server-state.ts';
 import type { Policy } from '../compare/aspects.ts';
 import { compareDatabase } from '../compare/compare-databases.ts';
-import { describeDatabase } from '../compare/describe-database.ts';
-import { countData, observeTally } from '../compare/observe.ts';
-import { found } from '../compare/wording.ts';
+import { observeTally } from '../compare/observe.ts';
+import { databaseSubject, summarise } from '../compare/subject.ts';
 
 /** A server has either `keys` or `counts`. */
 export interface ServerData {
@@ -87,15 +86,12 @@ export async function compareServerData(
   policy: Policy,
 ): Promise<Observation> {
   const tally = await compareDatabase(toReading(before), toReading(now), policy);
+  const subject = databaseSubject({ name, label: `the data of ${name}`, unit: 'key' }, ifEmpty);
+  const isLost = sizeOf(now) === 0 && tally.mismatched > 0;
+  const { described, data: keys } = summarise(subject, tally, { isLost });
   const data =
     before.keys.size > 0
-      ? countData(name, 'keys', tally.amountsOf('row'))
+      ? keys
       : comparedWithFixtures(name, 'documents', { restored: totalOf(now), expected: totalOf(before) });
-  const database = `the data of ${name}`;
-  const described = describeDatabase(tally, database);
-  const isLost = sizeOf(now) === 0 && described.faults.length > 0;
-  const faults = isLost
-    ? [found('database-not-restored', { database, advice: ifEmpty, names: [], total: 0 })]
-    : described.faults;
-  return observeTally(tally, { ...described, faults }, { compared: sizeOf(before), data });
+  return observeTally(tally, described, { compared: sizeOf(before), data });
 }

@@ -13,9 +13,9 @@ import { finding, usage } from '../../../../support/errors.ts';
 import { once } from '../../../../support/once.ts';
 import { servicesOf, type Session } from '../../../deploy/session.ts';
 import type { Policy } from '../compare/aspects.ts';
-import { serverChecks } from './database-checks.ts';
+import { serverChecks } from '../databases/database-checks.ts';
 import { findUsers, readLogins } from './logins.ts';
-import { readDatabases } from './read-databases.ts';
+import { readDatabases } from '../databases/read-databases.ts';
 
 /** A service with the user and the database that its image created, as `methods.postgresDump()` and `methods.mariadbDump()` take it. */
 export type DatabaseTarget = SqlAccount;
@@ -78,7 +78,7 @@ export async function readStackDatabases(
       (one) => one !== account.database && !leftOutOf(service).some((prefix) => one.startsWith(prefix)),
     );
     const users = findUsers(accounts, known);
-    const readings = await readDatabases(source, [account.database, ...others], known, {
+    const readings = await readDatabases(source, [account.database, ...others], known.passwords, {
       users,
       own: DRILL_WRITE,
     });
@@ -119,7 +119,7 @@ export function stackDatabaseChecks(
     const sql = sqlOf(service);
     const read = once(async () => {
       const source = await sql.openData({ swarm: session.swarm, service: service.fullName });
-      return readDatabases(source, names, await logins(), { users, own: DRILL_WRITE });
+      return readDatabases(source, names, (await logins()).passwords, { users, own: DRILL_WRITE });
     });
     // If the backup has no passwords, the image has created the accounts.
     const hasNewAccounts = session.newAccounts?.has(service.fullName);

@@ -1,13 +1,9 @@
 // The words for data that a drill with fixtures could not compare.
 import { defineFindings } from '../../../../../model/finding.ts';
-import { count } from '../../../../../support/count.ts';
 
 export const found = defineFindings({
   'no-data-to-compare': () =>
     'there is no file or row to compare: add a `seed`, and check what `restore` declares `empty`',
-  'no-tables-to-compare': () => 'the database had no tables before the backup: add test data in `seed`',
-  'no-accounts-to-compare': () =>
-    'the server has no accounts other than those of its image, or the drill may not read them',
   'no-stable-data': () => 'it has no data that stayed the same during the backup job',
   'not-in-baseline': () => 'it did not exist before the backup job',
   'server-unreadable': () => 'swarm-drill cannot read the data of this server: query it in `expect`',
@@ -19,7 +15,3 @@ export const found = defineFindings({
   'mounts-not-compared': ({ mounts }: { mounts: string }) => `some mounts were not compared: ${mounts}`,
   'mounts-unproven': ({ mounts, advice }: { mounts: string; advice: string }) => ({ text: mounts, advice }),
 });
-
-/** The detail of a check of a database that passes. */
-export const allEqual = (tables: number, rows: number): string =>
-  `${count(tables, 'table')} with ${count(rows, 'row')}, all equal`;

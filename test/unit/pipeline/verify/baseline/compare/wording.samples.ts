@@ -11,6 +11,8 @@ export const samples: Samples<typeof found> = {
   ],
   'database-unreadable': [{ database: 'database data/app.db', error: 'database disk image is malformed' }],
   'baseline-unreadable': [{ error: 'it changed during every attempt to copy it' }],
+  'no-tables-to-compare': [],
+  'no-accounts-to-compare': [],
   'table-missing': [{ database, table: 'tags', rows: 3 }],
   'rows-lost': [
     { database, table: 'orders', rows: 30, of: 50 },

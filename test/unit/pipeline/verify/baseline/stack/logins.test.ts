@@ -4,8 +4,9 @@ import { type Account, Reading } from '../../../../../../src/databases/common/re
 import { runCheck } from '../../../../../../src/drill/run-check.ts';
 import type { Check } from '../../../../../../src/model/check.ts';
 import type { Policy } from '../../../../../../src/pipeline/verify/baseline/compare/aspects.ts';
-import { serverChecks } from '../../../../../../src/pipeline/verify/baseline/stack/database-checks.ts';
-import { addPasswords, findUsers } from '../../../../../../src/pipeline/verify/baseline/stack/logins.ts';
+import { serverChecks } from '../../../../../../src/pipeline/verify/baseline/databases/database-checks.ts';
+import { addPasswords } from '../../../../../../src/pipeline/verify/baseline/databases/read-databases.ts';
+import { findUsers } from '../../../../../../src/pipeline/verify/baseline/stack/logins.ts';
 import { findLogins } from '../../../../../../src/pipeline/deploy/logins.ts';
 
 const account = (user: string, password: string, digest = 'a'): Account => ({
@@ -42,7 +43,7 @@ function withAccount(one: Account, configured: string, users: readonly string[] 
   addPasswords(
     reading,
     [one],
-    findLogins([{ origin: 'DB_PASSWORD of web', value: configured, isSecret: true }]),
+    findLogins([{ origin: 'DB_PASSWORD of web', value: configured, isSecret: true }]).passwords,
     users,
   );
   return reading;

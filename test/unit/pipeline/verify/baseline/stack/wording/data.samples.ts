@@ -3,8 +3,6 @@ import type { Samples } from '../../../../../../support/findings.ts';
 
 export const samples: Samples<typeof found> = {
   'no-data-to-compare': [],
-  'no-tables-to-compare': [],
-  'no-accounts-to-compare': [],
   'no-stable-data': [],
   'not-in-baseline': [],
   'server-unreadable': [],
