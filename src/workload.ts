@@ -21,17 +21,14 @@ export { compareFiles, type Comparison } from './pipeline/verify/baseline/files/
 export type { Entry } from './pipeline/verify/baseline/files/entry.ts';
 export type { FileManifest } from './pipeline/verify/baseline/files/manifest.ts';
 export { differencesBetween } from './lab/swarm/differences.ts';
-export {
-  compareMariadb,
-  readMariadbObjects,
-  type MariadbObjects,
-  type MariadbQuery,
-} from './databases/mariadb/objects.ts';
+export { readMariadbObjects, type MariadbObjects, type MariadbQuery } from './databases/mariadb/objects.ts';
 export {
   compareDatabases,
+  compareWithRows as compareMariadb,
   type DatabaseDifferences,
-  type DatabaseObjects,
-} from './databases/common/contents.ts';
+} from './pipeline/verify/baseline/databases/compare-objects.ts';
+export type { DatabaseBaseline, SqlDatabase } from './pipeline/verify/baseline/databases/database.ts';
+export type { DatabaseObjects } from './databases/common/contents.ts';
 export { readDatabaseObjects } from './databases/postgres/compare/catalog.ts';
 export { CATALOG_LIMITS, NOT_COMPARED } from './databases/postgres/compare/not-compared.ts';
 export { STABLE_SESSION, type SqlQuery } from './databases/postgres/compare/session.ts';

@@ -1,7 +1,6 @@
 // Everything in a database of MariaDB or MySQL as plain values, for the checks of a workload of one's own.
-import { differencesBetween } from '../../lab/swarm/differences.ts';
 import type { Objects } from '../../lab/swarm/inventory.ts';
-import { compareDatabases, type DatabaseDifferences, type DatabaseObjects } from '../common/contents.ts';
+import type { DatabaseObjects } from '../common/contents.ts';
 import { OWN_ROW } from '../common/reading.ts';
 import { selectRows } from './compare/rows.ts';
 import { type MariadbQuery, showAccounts, showObjects, toObjects } from './compare/show-create.ts';
@@ -35,12 +34,4 @@ export async function readMariadbObjects(
   const found = await query([`USE ${quoteName(database)};`, ...sums].join('\n'));
   const rows = Object.fromEntries(tables.map((table, at) => [table, found[at]]));
   return { ...toObjects(objects, await showAccounts(query)), rows };
-}
-
-/** Compares two databases by the names of their objects: a missing or changed one is one difference. */
-export function compareMariadb(
-  before: MariadbObjects,
-  now: MariadbObjects,
-): DatabaseDifferences & { readonly rows: readonly string[] } {
-  return { ...compareDatabases(before, now), rows: differencesBetween('rows', before.rows, now.rows) };
 }

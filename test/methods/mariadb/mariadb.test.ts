@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { compareMariadb, readMariadbObjects } from '../../../src/databases/mariadb/objects.ts';
+import { compareMariadb, readMariadbObjects } from '../../../src/workload.ts';
 import { mariadbDump } from '../../../src/pipeline/backup/methods/mariadb/dump.ts';
 import { loadMariadbDump } from '../../../src/databases/mariadb/load-dump.ts';
 import { findServer, mariadbQuery, runClient } from '../../../src/databases/mariadb/server.ts';

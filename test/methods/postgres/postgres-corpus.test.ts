@@ -2,7 +2,7 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { compareDatabases } from '../../../src/databases/common/contents.ts';
+import { compareDatabases } from '../../../src/pipeline/verify/baseline/databases/compare-objects.ts';
 import { NOT_COMPARED } from '../../../src/databases/postgres/compare/not-compared.ts';
 import { readDatabaseObjects } from '../../../src/databases/postgres/compare/catalog.ts';
 import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';

@@ -7,20 +7,33 @@ import { NAME_TYPES, type Catalog } from './catalog-columns.ts';
 import { FIRST_USER_OBJECT } from '../../../support/sql.ts';
 import { type CatalogRow, selectRows } from './catalog-rows.ts';
 import { NOT_COMPARED } from './not-compared.ts';
+import { selectReprinted } from './reprint.ts';
 import { STABLE_SESSION, type SqlQuery } from './session.ts';
 
-/** Reads all objects. Needs Postgres 14 and a superuser. Changes the settings of the session. */
+/**
+ * Reads all objects. Needs Postgres 14 and a superuser. Changes the settings of the session.
+ * @param query has to use one writable session for all calls, or else expressions that a restore prints differently count as changed
+ */
 export async function readDatabaseObjects(query: SqlQuery): Promise<DatabaseObjects> {
   await query(STABLE_SESSION);
   const catalogs = toCatalogs(await query<CatalogFacts>(CATALOG_FACTS));
-  const rows = await query<CatalogRow>(catalogs.map((one) => selectRows(one)).join('\nUNION ALL '));
-  return toObjects(rows.filter(isOfUsers));
+  const selectAll = (reprints: boolean): string =>
+    catalogs.map((one) => selectRows(one, { reprints })).join('\nUNION ALL ');
+  const reprinted = await selectReprinted<CatalogRow>(query, selectAll(true));
+  const rows = reprinted ?? (await query<CatalogRow>(selectAll(false)));
+  return toObjects(rows.filter(isOfUsers), { reprints: reprinted !== undefined });
 }
 
-export const toObjects = (rows: readonly CatalogRow[]): DatabaseObjects => ({
-  schema: objectsIn(rows, 'definition'),
-  grants: objectsIn(rows, 'access'),
-});
+/** @param options.reprints whether the rows were selected with that option */
+export function toObjects(
+  rows: readonly CatalogRow[],
+  { reprints }: { readonly reprints: boolean },
+): DatabaseObjects {
+  const objects = { schema: objectsIn(rows, 'definition'), grants: objectsIn(rows, 'access') };
+  if (!reprints) return objects;
+  const restored = rows.map((row) => ({ ...row, definition: { ...row.definition, ...row.reprinted } }));
+  return { ...objects, reprinted: objectsIn(restored, 'definition') };
+}
 
 export const isOfUsers = ({ key }: CatalogRow): boolean =>
   !key.some((part) => part !== null && OWN_SCHEMAS.test(part));

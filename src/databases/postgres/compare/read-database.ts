@@ -64,7 +64,7 @@ async function readCatalog(reading: Reading, select: Select, users: readonly str
   const script = `BEGIN; ${reprints ? REPRINT : ''}\n${catalogs.join('\n')} ROLLBACK;`;
   const rows = (await select<CatalogRow>(script)).filter(isOfUsers);
   addCatalog(reading, rows, users);
-  reading.objects = toObjects(rows);
+  reading.objects = toObjects(rows, { reprints });
 }
 
 /** The hashes that a manifest records. Those with an expression may differ after a good restore. */

@@ -1,14 +1,18 @@
 // Postgres prints some expressions differently after it has parsed its own output, as it does in a restore: `status IN ('new', 'paid')` on
 // a varchar is one. After that, the text stays the same. So the reader sends each expression through the parser once, and rolls that back.
+import { randomBytes } from 'node:crypto';
 import { type Catalog, type Column, relationOf } from './catalog-columns.ts';
+import type { SqlQuery } from './session.ts';
 
 /** Whether this session can run `REPRINT`. */
 export const CAN_REPRINT = `NOT pg_is_in_recovery() AND has_database_privilege(current_database(), 'TEMP')
   AND EXISTS (SELECT FROM pg_language WHERE lanname = 'plpgsql')`;
 
-/** For a transaction that is rolled back. What the server refuses to parse again stays as it is. A replica's role turns event triggers off. */
-export const REPRINT = `
-  SELECT set_config('session_replication_role', 'replica', true) WHERE current_setting('is_superuser')::boolean \\g /dev/null
+/** A replica's role turns event triggers off. */
+const WITHOUT_TRIGGERS = `set_config('session_replication_role', 'replica', true) WHERE current_setting('is_superuser')::boolean`;
+
+/** What the server refuses to parse again stays as it is. */
+const CREATE_REPRINT = `
   CREATE FUNCTION pg_temp.reprint(definition text, printer text) RETURNS text LANGUAGE plpgsql STRICT AS $$
   DECLARE printed text := definition;
   BEGIN
@@ -20,6 +24,31 @@ export const REPRINT = `
     END;
     RETURN printed;
   END $$;`;
+
+/** Lines of a psql script, for a transaction that is rolled back. */
+export const REPRINT = `SELECT ${WITHOUT_TRIGGERS} \\g /dev/null ${CREATE_REPRINT}`;
+
+/**
+ * Runs a statement that uses `reprintColumn` in a user's session. It rolls back its own work only, since a transaction may be open.
+ * @returns undefined if the session is read-only, or if `query` takes only SELECT or has a new session for each call
+ */
+export async function selectReprinted<Row>(query: SqlQuery, select: string): Promise<Row[] | undefined> {
+  // The rollback keeps variables, and a setting carries the rows out of the block. Its name is new, so a pool can't return earlier rows.
+  const setting = `swarm_drill.rows_${randomBytes(8).toString('hex')}`;
+  const block = `DO $block$ DECLARE selected text; BEGIN
+    BEGIN
+      PERFORM ${WITHOUT_TRIGGERS}; ${CREATE_REPRINT}
+      EXECUTE $select$ SELECT json_agg(q) FROM (${select}) AS q $select$ INTO selected;
+      RAISE 'undo';
+    EXCEPTION WHEN OTHERS THEN NULL;
+    END;
+    PERFORM set_config('${setting}', coalesce(selected, ''), false);
+  END $block$`;
+  const take = `SELECT current_setting('${setting}', true) AS selected, set_config('${setting}', '', false)`;
+  await query(block).catch(() => undefined);
+  const [result] = await query<{ readonly selected: string | null }>(take);
+  return result?.selected ? (JSON.parse(result.selected) as Row[]) : undefined;
+}
 
 const ofQuery = (query: string): string =>
   `pg_temp.reprint('CREATE TEMPORARY VIEW reprinted AS ' || ${query}, $$SELECT pg_get_viewdef('pg_temp.reprinted'::regclass)$$)`;

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { dataChecks } from '../../../../fixtures/ledger/checks.ts';
+import { Ledger } from '../../../../fixtures/ledger/ledger.ts';
 import * as checks from '../../../../src/pipeline/verify/baseline/checks.ts';
 import { vaultContentsEncrypted } from '../../../../src/pipeline/verify/baseline/vault/encryption.ts';
 import { hashDefinition } from '../../../../src/drill/check-definition.ts';
@@ -93,9 +94,11 @@ const anything: never = new Proxy(() => undefined, {
 
 /** Returns the definitions that the checks have now, by name. */
 function listDefinitions(): ReadonlyMap<string, string> {
+  // The ledger has the checks of a database.
+  const { databaseMatches: _, ...single } = checks;
   const made: Check[] = [
-    ...Object.values(checks).map((make) => (make as (...args: never[]) => Check)(anything, anything)),
-    ...dataChecks(anything, anything, {}),
+    ...Object.values(single).map((make) => (make as (...args: never[]) => Check)(anything, anything)),
+    ...dataChecks(new Ledger(anything), anything, {}),
     earlySentinelPresent(anything, []),
     lateSentinelAsExpected(anything, '', 'backup'),
     vaultContentsEncrypted(anything, []),

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Aspect } from '../../../../model/aspect.ts';
 import type { Item, ItemAspect, Items } from '../../../../model/item.ts';
 import { declare, declarePresence, type Policy, RULES, weigh, type Weight } from './aspects.ts';
-import { join } from './join.ts';
+import { join, type Visit } from './join.ts';
 
 export interface Versions {
   readonly before: Items;
@@ -43,11 +43,29 @@ export type Take = (judged: Judged) => void;
 const LOCK_FILE = /[./](?:pid|lock)$/i;
 
 /** Calls `take` with each item in the order of the keys, and with the rows of a table after that table. */
-export async function compare(
+export const compare = (
   { before, after, restored, unseeded = [] }: Versions,
   policy: Policy,
   take: Take,
-): Promise<void> {
+): Promise<void> =>
+  join([before, after ?? [], restored, unseeded], judgeEach({ hasAfter: after !== undefined }, policy, take));
+
+/** The same for items that are in memory, in any order. Their keys must be unique, and they have no `rows`. */
+export function compareLists(
+  before: readonly Item[],
+  restored: readonly Item[],
+  policy: Policy,
+  take: Take,
+): void {
+  const byKey = (items: readonly Item[]) => new Map(items.map((item) => [item.key, item]));
+  const [was, is] = [byKey(before), byKey(restored)];
+  const visit = judgeEach({ hasAfter: false }, policy, take);
+  for (const key of [...new Set([...was.keys(), ...is.keys()])].sort())
+    void visit([was.get(key), undefined, is.get(key)]);
+}
+
+/** Returns a function that takes the versions of one item after the other, in the order of their keys. */
+function judgeEach({ hasAfter }: { readonly hasAfter: boolean }, policy: Policy, take: Take): Visit {
   /** What is on one side only. */
   const absent = new Set<string>();
   /** Single rows and files come and go. A whole table or directory that vanishes during the job, and is not in the backup, is lost. */
@@ -55,10 +73,10 @@ export async function compare(
   const isRemoved = ({ kind, name }: Item): boolean =>
     kind === 'table' || kind === 'directory' || (kind === 'file' && removed.has(posix.dirname(name)));
 
-  await join([before, after ?? [], restored, unseeded], ([was, later, is, first]) => {
+  return ([was, later, is, first]) => {
     const item = was ?? later ?? is;
     if (!item) return undefined;
-    const then = after ? later : was;
+    const then = hasAfter ? later : was;
     const isPart = item.partOf?.some((name) => absent.has(name));
     if (isPart || (!was !== !is && (item.kind === 'definition' || item.kind === 'privilege')))
       absent.add(item.name);
@@ -68,7 +86,7 @@ export async function compare(
     const judged = first ? { ...plain, unseeded: first } : plain;
     take(judged);
     return item.rows && compareRows(judged, then, policy, take);
-  });
+  };
 }
 
 function judge(was: Item | undefined, then: Item | undefined, is: Item | undefined, policy: Policy): Judged {

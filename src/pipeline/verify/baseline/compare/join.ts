@@ -33,11 +33,10 @@ class Cursor {
   }
 }
 
+export type Visit = (items: readonly (Item | undefined)[]) => Promise<void> | undefined;
+
 /** Calls `visit` for each key, with the item that each list has for it. It waits only for batches: a promise for each item would be slow. */
-export async function join(
-  lists: readonly Items[],
-  visit: (items: readonly (Item | undefined)[]) => Promise<void> | undefined,
-): Promise<void> {
+export async function join(lists: readonly Items[], visit: Visit): Promise<void> {
   const cursors = lists.map((items) => new Cursor(items));
   try {
     for (;;) {

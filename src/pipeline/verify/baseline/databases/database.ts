@@ -2,7 +2,7 @@
 import type { SqlKind } from '../../../../databases/all.ts';
 import type { Reading } from '../../../../databases/common/reading.ts';
 import { sqlServerOf } from '../../../../databases/recognise.ts';
-import type { ServiceRef } from '../../../../lab/containers/task.ts';
+import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import type { Aspect } from '../../../../model/aspect.ts';
 import { NAMED_RULES } from '../../../../model/check-kinds.ts';
 import type { Check } from '../../../../model/check.ts';
@@ -12,7 +12,10 @@ import { grantsMatch, rowsMatch, schemaMatches, sequencesContinue } from './data
 import { readDatabases } from './read-databases.ts';
 
 /** One database of a service. swarm-drill signs in with the account that the image created. */
-export interface SqlDatabase extends ServiceRef {
+export interface SqlDatabase {
+  readonly swarm: Swarm;
+  /** Its full name: `shop_db`. */
+  readonly service: string;
   readonly kind: SqlKind;
   readonly database: string;
 }
