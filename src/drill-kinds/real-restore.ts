@@ -1,4 +1,5 @@
-// The pipeline as `swarm-drill restore` uses it. The command brings its own machines and its own `Deployment` in the session.
+// The pipeline as `swarm-drill restore` uses it. The command puts the real machines and its own `Deployment`
+// into the session.
 
 // 1. Read the drill.
 export { readOf } from './stored-backup/stored-drill.ts';

@@ -1,4 +1,4 @@
-// The drills that each named failure has for an application, or why it has none.
+// For each built-in failure: its drills for an application, or the reason why it does not apply.
 import type { SkippedFailure } from '../../model/failure.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import type { FailureName } from '../../project/drill-file/failure-fields.ts';
@@ -84,7 +84,7 @@ export const CASES: Readonly<Record<FailureName, (drill: JobDrill) => Applicable
   },
 };
 
-/** One line makes all failures of nodes apply. */
+/** Always suggests three managers, so that one line in the drill file enables every node failure. */
 function withThreeManagers({ read }: JobDrill, reason: string): Applicable {
   const { workers } = read.nodes.topology;
   return { reason, line: `nodes: { managers: 3${workers > 0 ? `, workers: ${workers}` : ''} }` };
@@ -97,7 +97,7 @@ function lacksDataNode(drill: JobDrill): Applicable | undefined {
   return layout.dataNodes.length === 0 ? NO_DATA : undefined;
 }
 
-/** Those without data go first, and of these the first manager, which is the leader. */
+/** Prefers managers without data. Among these it begins with the first manager, which is the leader. */
 function loseManagers(drill: JobDrill, number: number, label: string): Applicable {
   const { read, layout } = drill;
   if (!orchestratorOf(read).hasNodes) return NO_SWARM;

@@ -1,4 +1,5 @@
-// The checks of the data after a recovery: what was restored has to match the backup, and what has survived has to be intact and current.
+// The checks of the data after a recovery: what was restored has to match the backup, and what has survived
+// has to be intact and current.
 import type { Check, Observation } from '../../model/check.ts';
 import { currentRun } from '../../drill/current-run.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
@@ -17,17 +18,17 @@ import { readLogins } from '../../pipeline/verify/baseline/stack/logins.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { step } from '../../support/trace.ts';
 import { joinGroups, type TargetGroup } from './layout.ts';
-import type { Struck } from './strike.ts';
+import type { AfterDisaster } from './strike.ts';
 
 interface Compared {
   /** Causes come before their effects. */
   readonly checks: readonly Check[];
-  /** Of all data: the restored as it arrived, and the rest as it is now. */
+  /** All data: the restored data as it was right after the restore, and the surviving data as it is now. */
   readonly snapshot: Snapshot;
 }
 
 export async function compareRecovered(
-  struck: Struck,
+  struck: AfterDisaster,
   { loses, rewrites }: Pick<BackupDrill, 'loses' | 'rewrites'>,
 ): Promise<Compared> {
   const { recovery, failure, lastMarker, damaged } = struck;
@@ -43,7 +44,8 @@ export async function compareRecovered(
   const baseline = { ...backup, data, loses, rewrites };
   const isByRunbook = whole?.stacks.runbook !== undefined;
   const asArrived = baselineChecks({ ...baseline, restored: arrived, hasStarted: isByRunbook });
-  // The user's own code may have gone on after the restore, so more than the application is in question.
+  // The user's `recover` may have changed data after the restore, so a difference can't be blamed on the
+  // application's start.
   const turn = failure.isOwnRecovery ? undefined : 'after-start';
   const asNow = baselineChecks({ ...baseline, restored: all, hasStarted: true, turn });
   const restored = asArrived.map((check) => joinReadings(check, asNow));
@@ -74,7 +76,10 @@ export async function compareRecovered(
   };
 }
 
-function checkSurvival({ recovery, failure, anonymous, saving }: Struck, restored: TargetGroup): Check[] {
+function checkSurvival(
+  { recovery, failure, anonymous, saving }: AfterDisaster,
+  restored: TargetGroup,
+): Check[] {
   const { session, drill, containers: before, beforeRestore } = recovery;
   const run = currentRun();
   const rpo = run?.options.objectives.rpo ?? run?.drill.plan.objectives.rpo;
@@ -98,7 +103,7 @@ function checkSurvival({ recovery, failure, anonymous, saving }: Struck, restore
   ];
 }
 
-/** Of a mount or server that several have, the last one's version stays. */
+/** If several snapshots have the same mount or server, the last one wins. */
 const merge = (snapshots: readonly Snapshot[]): Snapshot => ({
   copies: snapshots.flatMap(({ copies }, index) =>
     copies.filter(
@@ -109,10 +114,13 @@ const merge = (snapshots: readonly Snapshot[]): Snapshot => ({
   servers: new Map(snapshots.flatMap(({ servers }) => [...servers])),
 });
 
-const readings = new WeakMap<Struck, Snapshot>();
+const readings = new WeakMap<AfterDisaster, Snapshot>();
 
-/** Reads all data once the application runs. A watched drill compares again, after its `tests` may have changed the data. */
-async function readAgain(struck: Struck): Promise<Snapshot> {
+/**
+ * Reads all data once the application runs. The result is cached: `watch` repeats the comparison after the
+ * drill's `tests` may have changed the data.
+ */
+async function readAgain(struck: AfterDisaster): Promise<Snapshot> {
   const { session, backup } = struck.recovery;
   // A runbook may give the services new passwords.
   const read = async (): Promise<Snapshot> =>
@@ -136,7 +144,7 @@ const selectSnapshot = ({ copies, servers }: Snapshot, data: DataSet): Snapshot 
 const fails = (seen: Observation): boolean => 'differences' in seen && seen.differences.length > 0;
 const doubts = (seen: Observation): boolean => 'unproven' in seen && !seen.isOpen;
 
-/** Returns a check that also has the fault or doubt that another reading of its subject finds. */
+/** Combines a check with the same check of another snapshot, and reports the worse result. */
 function joinReadings(check: Check, others: readonly Check[]): Check {
   const other = others.find(({ kind, subject }) => kind === check.kind && subject === check.subject);
   if (!other) return check;

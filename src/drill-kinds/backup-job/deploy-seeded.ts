@@ -1,4 +1,4 @@
-// Stands in for production: deploys the stacks beside the lab's backup servers, and loads the fixtures.
+// Simulates production: deploys the stacks beside the lab's backup servers, and loads the fixtures.
 import { tmpdir } from 'node:os';
 import { runsSql } from '../../databases/recognise.ts';
 import { DEFAULT_LIMIT } from '../../drill/rto.ts';
@@ -29,7 +29,7 @@ export interface Seeded {
   readonly session: Session;
   readonly storage: OpenStorage;
   readonly data: DataSet;
-  /** What the application has created by itself. Undefined without `seed`. */
+  /** The data that the application had created before the fixtures were loaded. Undefined without `seed`. */
   readonly unseeded: Snapshot | undefined;
   /** When the services were started, on the monotonic clock. */
   readonly startedAt: number;
@@ -70,7 +70,7 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   return { session, storage, data, unseeded, ...ofStart, directory: folder.path, canStart };
 }
 
-/** `started` has the keys of the services that run, and of their open ports. */
+/** Deploys the stacks, and waits for them. `started` has a key for each running service and each open port. */
 async function start(
   { read: { drill, base } }: JobDrill,
   session: Session,

@@ -23,7 +23,11 @@ export class DrilledApp extends RunningApp {
     this.#recovery = recovery;
   }
 
-  /** Runs a command in a container of the service, and first waits for one: a recovery may just have started it. @returns its standard output */
+  /**
+   * Runs a command in a container of the service, and first waits for one: a recovery may just have started
+   * it.
+   * @returns its standard output
+   */
   override async run(
     service: string,
     command: string | readonly string[],
@@ -38,7 +42,10 @@ export class DrilledApp extends RunningApp {
     return await super.run(service, command, options);
   }
 
-  /** Returns the name of the node that has the data of the service, also after that node is lost. @throws DrillError `usage` */
+  /**
+   * Returns the name of the node that has the data of the service, also after that node is lost.
+   * @throws DrillError `usage`
+   */
   nodeOf(service: string): string {
     const { fullName } = this.service(service);
     const { session } = this.#recovery;
@@ -51,7 +58,10 @@ export class DrilledApp extends RunningApp {
     return targetsOnDisks(this.#recovery.drill.layout, names);
   }
 
-  /** A disaster: removes the volumes of the targets with their containers, and empties their bind mounts. @throws DrillError `usage` */
+  /**
+   * A disaster: removes the volumes of the targets with their containers, and empties their bind mounts.
+   * @throws DrillError `usage`
+   */
   async removeData(targets: Names): Promise<Aftermath<unknown>> {
     const { drill, session } = this.#recovery;
     return await removeData(
@@ -66,18 +76,19 @@ export class DrilledApp extends RunningApp {
   }
 
   /**
-   * Replaces the destroyed nodes with empty ones of the same names and labels. Without a quorum it forces a new cluster first, and without
-   * any manager it creates a new swarm, which the surviving workers join.
+   * Replaces the destroyed nodes with empty ones of the same names and labels. Without a quorum it forces a
+   * new cluster first, and without any manager it creates a new swarm, which the surviving workers join.
    */
   replaceNodes(): Promise<void> {
     return this.#recovery.replaceNodes();
   }
 
   /**
-   * Restores targets from the job's backup, as `swarm-drill restore --only` does: it stops the services that use them, replaces their data,
-   * and starts the services again. Targets that share a volume or a server are restored together. It first replaces destroyed nodes, and
-   * deploys the stacks again if they are gone.
-   * @param targets default: all @throws DrillError `usage` for an unknown name
+   * Restores targets from the job's backup, as `swarm-drill restore --only` does: it stops the services that
+   * use them, replaces their data, and starts the services again. Targets that share a volume or a server are
+   * restored together. It first replaces destroyed nodes, and deploys the stacks again if they are gone.
+   * @param targets default: all
+   * @throws DrillError `usage` for an unknown name
    */
   async restore(targets?: Names): Promise<void> {
     const { layout } = this.#recovery.drill;

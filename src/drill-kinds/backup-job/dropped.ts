@@ -1,4 +1,5 @@
-// What the job's backup may contain, but the drill's own copy or restore leaves out. The comparison must not blame the job for it.
+// File properties that the job's backup may have, but that the drill loses when it copies or restores that backup.
+// The comparison must not blame the job for them.
 import { posix } from 'node:path';
 import { type Aspect, FILE_ATTRIBUTES } from '../../model/aspect.ts';
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
@@ -8,23 +9,29 @@ import { storeKindOf } from '../../sources/kinds.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { iterate } from '../../support/backports/backports.ts';
 
-/** @param source of a mount: the full name of a volume, or the path of a bind mount @param path in the mount; `.` is its root. Default: an ordinary file */
+/**
+ * @param source of a mount: the full name of a volume, or the path of a bind mount
+ * @param path in the mount; `.` is its root. Default: an ordinary file
+ */
 export type Dropped = (source: string, path?: string) => readonly Aspect[];
 
 /** A dump has only the contents of its database file. The restore decides who owns that file and the mount. */
 const OF_DUMP: readonly Aspect[] = ['owner', 'mode', 'root directory', ...FILE_ATTRIBUTES];
 
-/** @param isLocal whether restic and borg can write into the mount themselves, which takes a volume of a lab on this machine */
+/**
+ * @param isLocal whether restic and borg can write into the mount themselves, which requires a volume in a
+ * lab on this machine
+ */
 export function findDropped(stored: readonly StoredTarget[], isLocal: (source: string) => boolean): Dropped {
   const ofFiles = stored.flatMap(({ target, ...one }) =>
     target.kind === 'files' ? { target, ...droppedFrom({ ...one, target }, isLocal(target.source)) } : [],
   );
-  // A file that is also among the restored files keeps what they gave it.
+  // A database file that a `files` target also restores keeps the owner and mode from that target.
   const dumps = stored.flatMap(({ target }) =>
     target.kind === 'dump' && target.file && !target.isAmongFiles ? target.file : [],
   );
   return (source, path) => {
-    // Nothing says which of its files a runbook restores to which mount.
+    // The drill can't tell which files a runbook restores to which mount, so each of its targets counts for all mounts.
     const own = ofFiles.filter(({ target }) => target.forRunbook !== undefined || target.source === source);
     const isOfDump = dumps.some((file) =>
       file.volume === source
@@ -38,7 +45,7 @@ export function findDropped(stored: readonly StoredTarget[], isLocal: (source: s
 
 interface Losses {
   readonly all: readonly Aspect[];
-  /** In addition, of the root directory. */
+  /** What the root directory loses in addition. */
   readonly ofRoot?: readonly Aspect[];
 }
 

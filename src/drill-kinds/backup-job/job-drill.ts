@@ -1,4 +1,5 @@
-// The drills of the team's own backup job, one for each failure, as plans for the runner: what happens, in this order, and which file does it.
+// The drills of the team's own backup job, one for each failure. `planOf` connects each phase of
+// `drill/job-phases.ts` to the file that implements it.
 import { declare } from '../../drill/drill.ts';
 import type { JobPlan } from '../../drill/job-plan.ts';
 import type { CheckedNeed, Conditions } from '../../drill/conditions.ts';
@@ -27,11 +28,11 @@ import { deploySeeded, type Seeded } from './deploy-seeded.ts';
 import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
 import { explainFailedRecovery, finishRecovery } from './recovery/finish.ts';
 import { type OwnFailure, type PlannedFailure, selectFailures } from './select-failures.ts';
-import { strike, type Struck } from './strike.ts';
+import { strike, type AfterDisaster } from './strike.ts';
 import { copyIn, takeBackup, type TakenBackup } from './take-backup.ts';
 import { type Verify, verifyJob } from './verify-job.ts';
 
-/** What only a drill in TypeScript can have. */
+/** The options that only `backupDrill()` has, and a YAML drill file lacks. */
 export interface JobFunctions extends OwnFailure {
   /** Loads the fixtures into the running application. */
   readonly seed?: ((app: RunningApp) => Promise<unknown>) | undefined;
@@ -80,7 +81,7 @@ function planOf(
   drill: JobDrill,
   failure: PlannedFailure,
   { verify, limitedDisks }: JobFunctions,
-): JobPlan<Seeded, TakenBackup, Struck> {
+): JobPlan<Seeded, TakenBackup, AfterDisaster> {
   const { read, storage, job } = drill;
   const conditions = describeConditions(read);
   let copy = NOWHERE;
@@ -116,7 +117,10 @@ function planOf(
   };
 }
 
-/** The drill that is named like its file has the file's tags and history. @param drills how many the file has */
+/**
+ * The drill that has the name of its file gets the file's tags and history. The others are variants.
+ * @param drills how many drills the file declares
+ */
 function nameAndTag(
   file: string,
   { formerly, tags }: BackupDrill,

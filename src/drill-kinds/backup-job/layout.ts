@@ -1,4 +1,5 @@
-// Where the data of an application is, as far as its files say: which restore targets belong together, and on which node.
+// Where an application keeps its data, according to its compose files: which restore targets belong together,
+// and on which node.
 import { posix } from 'node:path';
 import { isNetworkVolume } from '../../pipeline/deploy/shared-storage.ts';
 import { type DataMount, loadsInto } from '../../pipeline/verify/baseline/stack/data-mounts.ts';
@@ -14,7 +15,7 @@ import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 export interface TargetGroup {
   /** Their keys in `restore`, as they are written. */
   readonly names: readonly string[];
-  /** As `ReadDrill` names them. An entry with several dumps has several. */
+  /** Their names in `ReadDrill.targets`. A key with several dumps has a target for each. */
   readonly targets: readonly string[];
   readonly mounts: readonly DataMount[];
   /** Full names of the database servers that have their data there. */
@@ -23,7 +24,7 @@ export interface TargetGroup {
 }
 
 export interface Layout {
-  /** None with a runbook, which decides itself what goes where. */
+  /** Empty with a runbook, which decides itself which backup goes into which mount. */
   readonly groups: readonly TargetGroup[];
   /** The mounts with data, whether or not they have a restore target. */
   readonly mounts: readonly DataMount[];
@@ -97,7 +98,7 @@ export function groupsOf({ groups }: Layout, names: readonly string[], where: st
   );
 }
 
-/** Returns the targets whose data goes with these nodes. Data on network storage stays. */
+/** Returns the targets whose data is lost with these nodes. Data on network storage survives. */
 export function targetsOnDisks({ groups, mounts, onDisks }: Layout, nodes: readonly string[]): string[] {
   const survives = (group: TargetGroup): boolean =>
     group.mounts.some((one) => mounts.includes(one)) && !group.mounts.some((one) => onDisks.includes(one));
@@ -106,7 +107,7 @@ export function targetsOnDisks({ groups, mounts, onDisks }: Layout, nodes: reado
     .flatMap(({ names }) => names);
 }
 
-/** Returns the targets whose data goes with the containers: it is in an anonymous volume, or in none. */
+/** Returns the targets whose data is lost with the containers: it is in an anonymous volume, or in no volume. */
 export const anonymousTargets = ({ groups }: Layout): string[] =>
   groups
     .filter(({ mounts }) => mounts.length === 0 || mounts.some(({ place }) => place.kind === 'anonymous'))

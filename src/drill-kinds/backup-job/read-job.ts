@@ -1,4 +1,5 @@
-// Reads a drill file with `backup:`, and everything that it names on this machine. Nothing here reaches a backup repository.
+// Reads a drill file with `backup:`, and everything that it names on this machine. Nothing here reaches a
+// backup repository.
 import { dirname } from 'node:path';
 import { usage } from '../../support/errors.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
@@ -17,7 +18,7 @@ import { findPlacement, type Placement } from '../../pipeline/verify/baseline/jo
 import { findLayout, type Layout } from './layout.ts';
 
 export interface JobDrill {
-  /** Its `from` fields lead nowhere until the job has run. */
+  /** Its `from` fields point to `NOWHERE`. `TakenBackup.read` points to the job's backup. */
   readonly read: ReadDrill;
   readonly storage: StoragePlan;
   readonly job: PlannedJob;
@@ -31,7 +32,7 @@ export interface JobDrill {
   readonly placement: Placement;
 }
 
-/** No file can exist below it. */
+/** Replaces the address of the backup until the job has run. No file can exist below this path. */
 export const NOWHERE = '/dev/null/backup';
 
 /** @throws DrillError `usage` */
@@ -90,7 +91,10 @@ const storagePathsOf = (storage: StoragePlan): string[] => [
   }),
 ];
 
-/** With a runbook, the targets only place the backup, and omit what is declared `empty` or `project`. */
+/**
+ * A runbook's targets say where it finds the backup, not which mounts have data. Only `empty` and `project`
+ * count then.
+ */
 function dataTargets({ drill, targets }: ReadDrill): readonly Target[] {
   if (!drill.runbook) return targets;
   return Object.entries(drill.restore)

@@ -36,7 +36,7 @@ export async function removeStacks(session: Session): Promise<Done> {
   // A later stack may use a network of an earlier one.
   for (const stack of stacks.toReversed())
     done.push(await (stack.project ? removeProject(session, stack) : removeStack(swarm, stack.name)));
-  // The lab has given these a name. In production they are anonymous, and no new container gets them.
+  // These volumes have a name only in the lab. In production they are anonymous, so a new container would not get them.
   for (const name of [...addedVolumes.values()].flatMap((added) => [...added.keys()]))
     for (const node of swarm.nodes)
       if (await inspectVolume({ node, name })) done.push(await removeVolumes(swarm, node, name));

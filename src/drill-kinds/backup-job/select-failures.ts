@@ -21,9 +21,9 @@ import type { JobDrill } from './read-job.ts';
 export interface PlannedFailure extends FailureCase {
   /** As in `disaster`. */
   readonly name: string;
-  /** What follows the file's name in the name of the drill. Undefined for the drill that is named like its file. */
+  /** The suffix of the drill's name, as in `shop.power-cut`. Undefined for the drill that has the name of its file. */
   readonly variant: string | undefined;
-  /** Those that replace the drill's. */
+  /** The RTO and RPO of this failure, which override those of the drill file. */
   readonly objectives: Objectives;
   /** Whether the recovery is the user's own code. */
   readonly isOwnRecovery?: true;
@@ -37,7 +37,7 @@ export interface OwnFailure {
 
 export interface Selected {
   readonly failures: readonly PlannedFailure[];
-  /** What `all` leaves out. */
+  /** The failures that `all` skips, because they don't apply to the application. */
   readonly skipped: readonly SkippedFailure[];
 }
 
@@ -48,7 +48,10 @@ const isAccident = (entry: Entry): entry is Entry & Accident => entry.command !=
 const isNamed = (name: string): name is FailureName => FAILURE_NAMES.some((one) => one === name);
 const hasCases = (found: Applicable): found is readonly FailureCase[] => Array.isArray(found);
 
-/** An entry beside `all` sets the objectives of its failure. @throws DrillError `usage` for a name that is unknown or does not apply */
+/**
+ * A failure that is listed in addition to `all` runs once, with the objectives of its own entry.
+ * @throws DrillError `usage` for a name that is unknown or does not apply
+ */
 export function selectFailures(drill: JobDrill, { disaster, recover }: OwnFailure): Selected {
   if (disaster) {
     const failure = { disaster, recover: recover ?? restoreEverything };
@@ -105,7 +108,7 @@ function planNamed(drill: JobDrill, entry: Entry): PlannedFailure[] {
   if (!found || !hasCases(found)) throw refuse(drill, name, found);
   const parts = found.map(({ of }) => of && toNamePart(of));
   return found.map((one, index) => {
-    // `./data` and `data` may both be targets.
+    // The targets `./data` and `data` would give the same drill name, so the second is numbered.
     const part = parts.indexOf(parts[index]) < index ? `${parts[index]}-${index + 1}` : parts[index];
     const variant = name === 'total-loss' ? undefined : [name, part ?? []].flat().join('.');
     return { ...one, name, variant, objectives: objectivesOf(entry) };

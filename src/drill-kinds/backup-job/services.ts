@@ -24,10 +24,16 @@ export function awaitApplication(whole: Session, canStart: (key: string) => Befo
   return Promise.all(services.map((service) => lookAtService(service, looking)));
 }
 
-/** A service that answers has done most of what it does at its start. Reading the data then overlaps the wait for steady services. */
+/**
+ * A service that responds has finished most of its start-up work after this time. The drill can then read
+ * the data while it still checks that the services keep running.
+ */
 const STARTED_AFTER = seconds(4);
 
-/** Waits until the recovered services have had the time to change their data. @param steady the check that waits until they are steady */
+/**
+ * Waits until the recovered services have had time to change their data at start-up.
+ * @param steady the check that they keep running
+ */
 export async function awaitStarted(
   restored: RestoredStacks,
   working: readonly Working[],

@@ -23,14 +23,17 @@ import type { PlannedFailure } from './select-failures.ts';
 import type { TakenBackup } from './take-backup.ts';
 
 /** The application after the disaster. */
-export interface Struck extends OnSwarm {
+export interface AfterDisaster extends OnSwarm {
   readonly failure: PlannedFailure;
   readonly app: DrilledApp;
   readonly recovery: Recovery;
   /** What the failure's `disaster` has returned. */
   readonly aftermath: unknown;
   readonly lastMarker: string;
-  /** The subjects of the checks that failed right after a disaster without a proof of its own. */
+  /**
+   * The mounts and servers that differed from the baseline right after the disaster. Empty if it returned its
+   * own proof.
+   */
   readonly damaged: readonly string[];
   readonly saving: readonly SavingServer[];
   readonly anonymous: readonly AnonymousData[];
@@ -44,7 +47,7 @@ interface Context {
   readonly lastMarker: string;
 }
 
-export async function strike(failure: PlannedFailure, context: Context): Promise<Aftermath<Struck>> {
+export async function strike(failure: PlannedFailure, context: Context): Promise<Aftermath<AfterDisaster>> {
   const { drill, seeded, backup, recorder, lastMarker } = context;
   const isTotal = failure.name === 'total-loss';
   const saving = isTotal ? [] : await step('prepare the failure', () => prepare(context), { harness: true });
@@ -87,7 +90,10 @@ const UNHARMED: ProofRow = {
   after: INTACT,
 };
 
-/** The lab has put each service on the node of its data. From now on Swarm may move those that it could move in production. */
+/**
+ * The lab has pinned each service to the node of its data. Unpins those that Swarm could move in production,
+ * and has the servers that save periodically save now.
+ */
 async function prepare({ drill, seeded: { session, data } }: Context): Promise<SavingServer[]> {
   const names = drill.placement.movable.flatMap(({ service, directory }) =>
     directory ? [] : service.fullName,

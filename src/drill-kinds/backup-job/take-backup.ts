@@ -21,7 +21,7 @@ import type { JobDrill } from './read-job.ts';
 import { runJob } from '../../pipeline/backup/job/run-job.ts';
 import { blameUnserved, describeNote } from '../../pipeline/backup/storage/s3-calls.ts';
 
-/** What outlives the nodes. */
+/** The job's backup and the baseline. Both are kept outside the lab, so they survive the loss of every node. */
 export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {
   /** The drill with the copy of the backup as its source. */
   readonly read: ReadDrill;
@@ -44,7 +44,8 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   const record = (when: string): Promise<Snapshot> =>
     step(`record the baseline ${when} the job`, () => readSnapshot(session, data), { harness: true });
   const before = await record('before');
-  // Between the readings, so that the logs and sessions that a request changes are seen to change.
+  // A request may change logs and sessions. It is sent between the two readings, so that the baseline shows
+  // which data changes.
   const look = (earlier?: readonly Working[]): Promise<Working[]> =>
     step(
       'see what works',
@@ -52,10 +53,7 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
       { harness: true },
     );
   const beforeJob = await look();
-  await runJob(session, drill.job).catch(async (error: unknown) => {
-    throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
-  });
-  const notes = await reportNotes(seeded);
+  const notes = await runJobOnce(drill, seeded);
   // A script without `set -e` exits with code 0 after a refused upload.
   const orUnserved = (error: unknown): never => {
     throw blameUnserved(error, notes);
@@ -64,19 +62,9 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
     record('after'),
     step('copy the backup out of the lab', () => storage.collect(copyIn(directory))).catch(orUnserved),
   ]);
-  const read = withSources(drill.read, drill.storage.localDrill(copyIn(directory)));
-  // A directory that the backup restores must not get its files from the working tree.
-  const restored = read.targets.flatMap(copiesOf);
-  const ofProject = drill.ofProject
-    .filter(({ path }) => !restored.some((one) => isWithin(path, one)))
-    .map((one) => ({ ...one, except: [...one.except, ...restored] }));
-  // A volume without a restore target stays empty, and the comparison names it.
-  const origins = { ofProject, missingEntries: [], remarks: [] };
-  const [found, working] = await Promise.all([
-    step('find the backup', () => findBackup(read, restorerOf(read), { at: undefined, origins })).catch(
-      orUnserved,
-    ),
-    // A service that has no health check may have been starting at the first look.
+  const [{ read, found }, working] = await Promise.all([
+    findInCopy(drill, copyIn(directory)).catch(orUnserved),
+    // A service without a health check may still have been starting when it was probed before the job.
     look(beforeJob),
   ]);
   const { swarm } = session;
@@ -99,7 +87,31 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   };
 }
 
-/** A service without a container is started for the job, on the node of its data. */
+/** @returns the calls that the lab's S3 server could not serve @throws DrillError a finding, or `call-not-served` */
+async function runJobOnce({ job }: JobDrill, seeded: Seeded): Promise<BucketNote[]> {
+  await runJob(seeded.session, job).catch(async (error: unknown) => {
+    throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
+  });
+  return reportNotes(seeded);
+}
+
+/** Finds the newest backup in a copy of the job's storage. @throws DrillError a finding if it lacks a restore target */
+async function findInCopy(drill: JobDrill, copy: string): Promise<Pick<TakenBackup, 'read' | 'found'>> {
+  const read = withSources(drill.read, drill.storage.localDrill(copy));
+  // A directory that the backup restores must not get its files from the working tree.
+  const restored = read.targets.flatMap(copiesOf);
+  const ofProject = drill.ofProject
+    .filter(({ path }) => !restored.some((one) => isWithin(path, one)))
+    .map((one) => ({ ...one, except: [...one.except, ...restored] }));
+  // A volume without a restore target stays empty, and the comparison names it.
+  const origins = { ofProject, missingEntries: [], remarks: [] };
+  const found = await step('find the backup', () =>
+    findBackup(read, restorerOf(read), { at: undefined, origins }),
+  );
+  return { read, found };
+}
+
+/** Returns the nodes on which the job ran. A service without a container is started for it on the node of its data. */
 async function findJobPlaces({ read: { drill, stacks } }: JobDrill, session: Session): Promise<JobPlace[]> {
   const places = [drill.backup ?? []].flat().map(async (one): Promise<JobPlace[]> => {
     if (!('in' in one)) return [{ node: homeOf(session, []).name }];

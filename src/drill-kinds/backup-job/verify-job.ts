@@ -1,4 +1,5 @@
-// Waits for the recovered application of a backup job drill, and lists its checks: the comparison first, the team's own tests last.
+// Waits for the recovered application of a backup job drill, and lists its checks: the comparison first, the
+// team's own tests last.
 import type { Answered } from '../../drill/job-plan.ts';
 import { readChecks } from '../../drill/read-checks.ts';
 import type { Check } from '../../model/check.ts';
@@ -19,7 +20,7 @@ import { newRestored, type RestoredStacks } from '../../pipeline/verify/checks/r
 import { once } from '../../support/once.ts';
 import { compareRecovered } from './compare-recovered.ts';
 import type { Recovery } from './recovery/recovery.ts';
-import type { Struck } from './strike.ts';
+import type { AfterDisaster } from './strike.ts';
 import { servicesToStart, withoutSidecars } from '../../pipeline/deploy/session.ts';
 import { awaitApplication, awaitStarted } from './services.ts';
 
@@ -28,10 +29,10 @@ export type Verify = (app: RunningApp) => readonly Check[] | Promise<readonly Ch
 
 const isSteadiness = ({ kind }: Check): boolean => kind === 'services-run';
 
-/** @param read as it is now: a watched drill may have new expectations */
+/** @param read the current drill file: under `watch`, its expectations may have changed since the backup */
 export async function verifyJob(
   read: ReadDrill,
-  struck: Struck,
+  struck: AfterDisaster,
   verify: Verify = () => [],
 ): Promise<Answered> {
   const { backup, whole } = struck.recovery;
@@ -40,7 +41,7 @@ export async function verifyJob(
   const { drill } = read;
   const isByRunbook = stacks.runbook !== undefined;
   const questions = questionsOf(read, stacks.asked, backup.found.stored);
-  // An expectation may be answered by a service that the failure has not touched.
+  // After a partial restore, the expectations may query only unaffected services, so wait for all services too.
   const [answers, services] = await Promise.all([
     askRestored(session, questions, { rto: drill.rto, startedAt, isByRunbook }),
     whole && questions.length > 0
@@ -64,7 +65,8 @@ export async function verifyJob(
     if (isUp) await awaitStarted(restored, backup.working, ofTable.find(isSteadiness));
     return compareRecovered(struck, drill);
   });
-  // These name the cause of a difference: a failed line, or an archive with an extra top directory.
+  // These checks come first, because they name the cause of a difference: a failed runbook line, or an extra
+  // top directory in an archive.
   const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
   const isSuite = ({ kind }: Check): boolean => kind === 'own-tests';
   return {
@@ -81,7 +83,8 @@ export async function verifyJob(
       const found = survivingMarkers((await compared()).snapshot, ids);
       const hasLoss = results.some(({ kind, result }) => result === 'fail' && kind?.startsWith('baseline-'));
       if (hasLoss) return found;
-      // A job that saves only the subdirectories with data skips the marker, and a server without SQL has none.
+      // The comparison found no loss, so a missing marker is none either: a job may save only the subdirectories
+      // that have data, and a server without SQL gets no marker.
       if (whole) return [...new Set([backup.marker, ...found])];
       return stacks.found.stored.length > 0 ? [backup.marker] : ids;
     },
@@ -89,7 +92,7 @@ export async function verifyJob(
   };
 }
 
-/** Returns what the table of checks has to know of a recovery that has restored some targets, or none. */
+/** Returns the input for the table of checks after a recovery that has restored some targets, or none. */
 function partlyRestored({ session, backup: { read, found }, groups }: Recovery): RestoredStacks {
   const entries = new Map(groups.flatMap(({ data }) => [...data.entries]));
   return newRestored({

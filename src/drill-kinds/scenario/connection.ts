@@ -1,5 +1,5 @@
-// A program that stays open in a container and answers one request after the other: starting a client for each would take much longer than
-// the write itself.
+// A client that keeps running in a container, and answers one request at a time. Starting a client for each
+// request would take much longer than the write itself.
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { ContainerProcess } from '../../lab/engine/start-process.ts';
@@ -18,7 +18,7 @@ export interface Client {
   readonly echo: (text: string) => string;
 }
 
-/** An idle client is closed: it would delay the end of a server, or keep a volume in use. */
+/** An idle client is closed: it would delay the shutdown of a server, or keep a volume in use. */
 const IDLE_MS = 2000;
 const OPEN_LIMIT = seconds(15);
 
@@ -37,9 +37,10 @@ export class Connection {
   }
 
   /**
-   * Sends a request and returns the lines that it printed; calls take turns. After an error, the next call opens a new client: the service
-   * may have moved.
-   * @throws DrillError `record-failed` with what the client said; the reason of the present signal
+   * Sends a request and returns the lines that it printed. Calls are queued. After an error, the next call
+   * opens a new client: the service may have moved.
+   * @throws DrillError `record-failed` with the client's error message; the abort reason if the current
+   * signal is aborted
    */
   ask(request: string): Promise<string[]> {
     const turn = this.#lastTurn.then(() => this.#ask(request));
@@ -66,7 +67,10 @@ export class Connection {
     }
   }
 
-  /** Independent of the signal of the first call that needs it: that call may be given up. */
+  /**
+   * Has its own timeout instead of the caller's signal, because the next call can use the client if this one
+   * is aborted.
+   */
   #start(): Promise<OpenClient> {
     const limit = AbortSignal.timeout(Math.round(scaled(OPEN_LIMIT) * 1000));
     const opening = withSignal(limit, () =>
@@ -74,7 +78,7 @@ export class Connection {
         const client = await this.#open();
         const { io } = client.running;
         const lines = createInterface({ input: io });
-        // Without an error a lost connection would look like a slow answer.
+        // Close the reader when the connection is lost, which would otherwise look like a slow answer.
         io.on('error', () => undefined).once('close', () => lines.close());
         return { ...client, lines: lines[Symbol.asyncIterator]() };
       }),

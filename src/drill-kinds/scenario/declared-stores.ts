@@ -1,5 +1,5 @@
-// Which stores drills in TypeScript name with `storedBackup`, so that a run can look at them before anything starts, and which of the backups
-// in them the run asks for. A drill runs in a process of its own.
+// The backup sources that TypeScript drills name with `storedBackup`, so that a run can check them before
+// anything starts.
 import { DRILL_SUFFIX } from '../../drill/file-name.ts';
 import type { CheckedNeed } from '../../drill/conditions.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
@@ -13,11 +13,14 @@ interface DeclaredStore {
 const declared: DeclaredStore[] = [];
 export const declareStore = (store: DeclaredStore): void => void declared.push(store);
 
-/** Returns those of a drill. One that a shared module names may be that of any drill in TypeScript. */
+/**
+ * Returns the sources of a drill. A source in a shared module counts for every TypeScript drill, since any
+ * may import it.
+ */
 export const storesOfDrill = (drillFile: string): DeclaredStore[] =>
   declared.filter(({ file }) => file === drillFile || (/\.ts$/i.test(drillFile) && !DRILL_SUFFIX.test(file)));
 
-/** Opens each of them. @throws DrillError `usage` for one that can't be opened as the drill says */
+/** Opens each source of the drill. @throws DrillError `usage` if its settings are wrong */
 export async function checkStores(drillFile: string): Promise<CheckedNeed[]> {
   const stores = storesOfDrill(drillFile);
   if (stores.length === 0) return [];

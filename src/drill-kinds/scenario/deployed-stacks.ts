@@ -13,14 +13,17 @@ import {
 } from '../../pipeline/verify/baseline/stack/stack-contents.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 
-/** The stacks on a swarm: what `seed` and `restore` of a plan return. It writes and reads the records with which a drill measures what was lost. */
+/**
+ * The stacks on a swarm: what `seed` and `restore` of a plan return. It writes and reads the records with
+ * which a drill measures what was lost.
+ */
 export class DeployedStacks extends RunningApp implements Application, Restored {
   readonly app = this;
   readonly #session: Session;
   readonly #records: Application;
   readonly #usual: ChecksOptions;
 
-  /** @internal @param usual of its checks, unless they are asked for with others */
+  /** @internal @param usual the default options of `checks` */
   constructor(session: Session, storage: RecordStorage, usual: ChecksOptions = {}) {
     super(session);
     this.#usual = usual;
@@ -44,7 +47,10 @@ export class DeployedStacks extends RunningApp implements Application, Restored 
     return readStackContents(this.#session, leaveOut);
   }
 
-  /** Returns the checks that compare the stacks with what `contents` returned, and the swarm with its inventory before the backup. */
+  /**
+   * Returns the checks that compare the stacks with what `contents` returned, and the swarm with its
+   * inventory before the backup.
+   */
   checks(baseline: StackContents & { readonly inventory: Inventory }, options: ChecksOptions = {}): Check[] {
     return stackChecks(this.#session, baseline, { ...this.#usual, ...options });
   }

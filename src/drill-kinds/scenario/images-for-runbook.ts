@@ -1,10 +1,11 @@
-// What a drill in TypeScript needs to follow a runbook. Images are loaded before any of its functions runs, so its own text has to say which.
+// The images that a TypeScript drill needs for its runbook. They are loaded before any of the drill's functions
+// runs, so their names are taken from its source code.
 import { managerWith } from '../../lab/image/recipes.ts';
 import type { ImageRecipe } from '../../lab/lab.ts';
 
 export interface NeededImages {
   readonly recipes: readonly ImageRecipe[];
-  /** Those of `pulls`. */
+  /** The images in `pulls`. */
   readonly names: readonly string[];
 }
 

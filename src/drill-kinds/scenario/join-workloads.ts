@@ -1,4 +1,5 @@
-// Joins the restores of several `stack()` calls, so that they are checked as if one call had read all stacks: they share one history.
+// Joins the restores of several `stack()` calls, so that they are checked as if one call had read all stacks:
+// they share one history.
 import { deploymentOf } from '../../pipeline/deploy/deployment.ts';
 import { servicesOf, type Session } from '../../pipeline/deploy/session.ts';
 import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
@@ -21,7 +22,7 @@ const canJoin = (one: RestoredStacks, other: RestoredStacks): boolean =>
   !one.runbook &&
   !other.runbook;
 
-/** Each stack may have a `db`. */
+/** Short names are ambiguous after the join: several stacks may have a service `db`. */
 function withFullNames(restored: RestoredStacks): RestoredStacks {
   const { session, drill, targets, found, data } = restored;
   const rename = <T extends Target>(target: T): T => ({
@@ -95,7 +96,7 @@ function joinSessions(first: Session, last: Session): Session {
     newAccounts: new Set(all(({ newAccounts }) => newAccounts)),
     restoredMounts: all(({ restoredMounts }) => restoredMounts),
     restoredFiles: all(({ restoredFiles }) => restoredFiles),
-    // Each has its own variables, and one may be a Compose project.
+    // Each session keeps its deployment, because it has its own variables, and may be a Compose project.
     deployment: {
       ...deploymentOf(last),
       async hold() {

@@ -1,5 +1,5 @@
-// Records of the drill itself: rows of its own table, or files of its own in a volume. They are written and read through a client that stays
-// open in the service's container.
+// The drill's test records: rows in a table of its own, or files in a volume. They are written and read
+// through a client that stays open in the service's container.
 import type { Application } from '../../drill/plan.ts';
 import { outputOf } from '../../lab/engine/process.ts';
 import { RECORDS_DIRECTORY } from '../../model/own-writes.ts';
@@ -24,7 +24,7 @@ export type OwnStorage =
 interface Requests {
   readonly open: () => Promise<Client>;
   readonly write: (id: string) => string;
-  /** Prints at least those of the ids that are there, each on a line. */
+  /** Prints the stored ids, one per line. It may print others than `ids`, too. */
   readonly list: (ids: readonly string[]) => string;
 }
 
@@ -57,7 +57,7 @@ function inTable(swarm: Swarm, service: ServiceFacts): Requests {
   };
 }
 
-/** Each file is on the disk when its write returns. */
+/** A write returns only after the file is synced to disk. */
 const inFiles = (
   session: Session,
   { volume, service, path }: Extract<OwnStorage, { kind: 'files' }>,
@@ -68,10 +68,11 @@ const inFiles = (
   },
   list: () => `ls -A ${RECORDS_DIRECTORY} 2>/dev/null || :`,
   async open() {
-    // Replicas have a volume each: the records are always in the same one.
+    // Each replica has its own volume, so always use the same one.
     const hasReplicas = service.mode === 'global' || service.replicas > 1;
     const [first] = hasReplicas ? await volumesInUse(session, volume.fullName) : [];
-    // In the service's container, so that a write is acknowledged only while the service runs. Its image may have no shell.
+    // Use the service's container, so that a write is acknowledged only while the service runs. If its image has no
+    // shell, use a tool container.
     const { node, id } = await session.swarm.taskContainer(service.fullName, first?.node);
     const { containers } = node.engine;
     const needed = ['sh', '-c', 'command -v mkdir sync ls'];

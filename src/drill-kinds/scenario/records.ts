@@ -1,5 +1,5 @@
-// The records with which a drill measures lost writes: rows in the first database that runs SQL, else files in the first volume; or what two
-// commands of the user write and read.
+// The test records with which a drill measures lost writes. They go through the user's `write` and `read`
+// commands if there are any, else into the first SQL database, else into the first volume.
 import type { Application } from '../../drill/plan.ts';
 import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import { usage } from '../../support/errors.ts';
@@ -13,7 +13,7 @@ import { type OwnStorage, ownRecords } from './own-records.ts';
 interface ServiceCommand {
   /** The service that it runs in. */
   readonly in: string;
-  /** A text is run by the service's shell. The variable `ID` has the id of the record. */
+  /** A string is run by the service's shell. The variable `ID` has the id of the record. */
   readonly command: string | readonly string[];
 }
 
@@ -35,13 +35,16 @@ export function runIn(
   return swarm.execInTask(fullName, argv, { ...options, env: [...(options?.env ?? []), ...asSettings(env)] });
 }
 
-/** Returns the ids that are in the text. One may be the beginning of another. */
+/** Returns the ids that are in the text. It matches whole ids, because one may be a prefix of another. */
 export const idsIn = (text: string, ids: readonly string[]): string[] =>
   ids.filter((id) => new RegExp(`${id}(?!\\w)`).test(text));
 
 export type RecordStorage = OwnStorage | { readonly kind: 'commands'; readonly commands: RecordCommands };
 
-/** @throws DrillError `usage` if the stacks have nothing that records can be in, or no service that a command names */
+/**
+ * @throws DrillError `usage` if the stacks have no database or volume for the records, or lack the service of
+ * a command
+ */
 export function findRecordStorage(
   session: Pick<Session, 'stacks' | 'leftOut' | 'disposable'>,
   { write, read }: Partial<RecordCommands>,
@@ -61,7 +64,8 @@ export function findRecordStorage(
   if (server) return { kind: 'rows', service: server };
   for (const { place, source, ...mount } of listDataMounts(session)) {
     const { kind, role, service, path } = place;
-    // Not in that of a key-value server: a backup with the server's own tools has no other files.
+    // Skip the volume of a key-value server: a backup made with the server's own tools would not include the
+    // record files.
     if (kind !== 'volume' || role !== 'data' || service.database !== undefined) continue;
     const volume = session.stacks
       .flatMap(({ volumes }) => volumes)

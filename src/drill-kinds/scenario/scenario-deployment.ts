@@ -1,4 +1,5 @@
-// The deployment of a TypeScript drill. Its swarm may have the services already, and they have to move between nodes as in production.
+// The deployment of a TypeScript drill. Its swarm may have the services already, and Swarm must be able to
+// move them as in production.
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import type { WaitOptions } from '../../support/poll.ts';
@@ -47,7 +48,8 @@ export function scenarioDeployment(session: Session, { isDeployed = false } = {}
 }
 
 /**
- * Stops the services that a restored or surviving swarm has, and removes their volumes from nodes that did not have the data.
+ * Stops the services that a restored or surviving swarm has, and removes their volumes from nodes that did
+ * not have the data.
  * @returns whether there were any
  */
 export async function holdExisting(session: Session): Promise<boolean> {
@@ -65,12 +67,16 @@ export async function holdExisting(session: Session): Promise<boolean> {
   return true;
 }
 
-/** Waits for the released services, and then removes the constraints that held them back. @param forServers how long databases may take */
+/**
+ * Waits for the released services, and then removes the constraints that held them back.
+ * @param forServers how long databases may take
+ */
 export async function settle(session: Session, forServers: WaitOptions): Promise<void> {
   const services = servicesToStart(session);
   await awaitContainers(session.swarm, services, { limit: START_LIMIT });
   await awaitServers(session.swarm, services.filter(runsSql), forServers);
-  // A task that Swarm had moved creates its volume as soon as its network is there, also if it is to end: that can take half a minute.
+  // A task that Swarm had moved creates its volume once its network is ready, even if the task is already shutting
+  // down. That can take half a minute, so look for stray volumes again.
   await removeStrayVolumes(session);
   await constrainServices(session, false);
 }

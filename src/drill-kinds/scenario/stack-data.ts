@@ -35,7 +35,7 @@ export interface StackData {
 interface Resolved {
   readonly stored: readonly StoredTarget[];
   readonly artifactsFor: (restoring: RestoreSession) => Artifacts;
-  /** Its mounts have to be emptied first. */
+  /** The mounts and servers whose data is replaced. The caller has to empty the mounts first. */
   readonly replaced: NonNullable<Filled['replaced']>;
 }
 
@@ -74,7 +74,7 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
         .map(({ volume, from }) => ({
           name: asWritten(volume.name, stacks),
           async restore() {
-            // The deployment has copied the committed files there.
+            // The deployment has copied the project's committed files into a bind mount, so empty it again.
             if (isBindMount(volume)) await emptyMount(volume);
             await from.restoreInto(volume, restoring);
           },
@@ -103,7 +103,10 @@ function dataMountsOf(service: ServiceFacts, stacks: readonly StackFacts[]): str
 
 const STAGING_VOLUME = 'drill-backup';
 
-/** Returns the part as a directory of the first manager, where a runbook expects it. A tar is unpacked, as for a volume. */
+/**
+ * Returns the part as a directory of the first manager, where a runbook expects it. A tar is unpacked, as for
+ * a volume.
+ */
 export async function findForRunbook(
   { stacks }: Session,
   path: string,

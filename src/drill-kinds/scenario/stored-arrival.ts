@@ -1,4 +1,5 @@
-// Ends the restore of a TypeScript drill if its data has not arrived. A drill may use the backup only in `seed`, where no checks follow.
+// Fails the restore of a TypeScript drill at once if the data is incomplete. The final checks are not enough: a drill
+// may restore the backup only in `seed`, and no checks follow that phase.
 import { withAdvice } from '../../drill/run-check.ts';
 import { NOTHING_RESTORED } from '../../model/nothing-restored.ts';
 import type { Check } from '../../model/check.ts';

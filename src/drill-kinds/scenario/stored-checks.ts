@@ -11,10 +11,13 @@ import { joinParts, listParts } from './stored-names.ts';
 import { findManifests } from '../../pipeline/locate/find-manifests.ts';
 import { reportProduction } from '../../pipeline/verify/production/report-production.ts';
 
-/** For each `stack()` call, what has been restored of it. */
+/** The restores of a drill so far, one for each `stack()` call. */
 const restoredFor = new WeakMap<StoredChecks, readonly RestoredStacks[]>();
 
-/** Adds none if the drill has made its backups itself: it compares with its baseline. @throws as `requireArrived` */
+/**
+ * Adds no checks if the drill made its backups itself, since it then compares with its baseline.
+ * @throws as `requireArrived`
+ */
 export async function addStoredChecks(restored: RestoredStacks, drillFile: string): Promise<void> {
   if (restored.found.stored.length === 0) return;
   await requireArrived(restored, drillFile);
@@ -27,7 +30,7 @@ export async function addStoredChecks(restored: RestoredStacks, drillFile: strin
   checks.make = async (context) => {
     const joined = joinWorkloads(all);
     const made: Check[] = [];
-    // The later ones may need the data of the earlier ones.
+    // Only the checks of the last workload may destroy data, because a later workload may need that of an earlier one.
     for (const one of joined)
       made.push(
         ...(await checksOfStored(one, {

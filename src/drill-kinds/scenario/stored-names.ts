@@ -1,4 +1,5 @@
-// Results are kept by name, but a volume may be called like a service, and a drill may restore several parts into one place.
+// Gives restored parts unique names, because results are kept by name. A volume may have the name of a service,
+// and a drill may restore several parts into the same volume or database.
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import type { RestoredData, RestoredEntry } from '../../pipeline/restore/restored-data.ts';
 

@@ -1,4 +1,5 @@
-// A part of a stored backup in a TypeScript drill. It becomes the same restore target as an entry of `restore` in a drill file.
+// A part of a stored backup in a TypeScript drill. It becomes the same restore target as an entry of
+// `restore` in a drill file.
 import { text } from 'node:stream/consumers';
 import type { Volume } from '../../lab/containers/volume.ts';
 import { DUMPS } from '../../databases/all.ts';
@@ -24,7 +25,10 @@ export interface RestoreSession {
   restorePart(find: FindPart, target: Volume | DatabaseTarget): Promise<void>;
 }
 
-/** Something of a stored backup, which `restoreInto` of a stack takes like an artifact that the drill kept. */
+/**
+ * A directory or dump of a stored backup. A stack's `restoreInto` accepts it like an artifact that the drill
+ * made itself.
+ */
 export interface StoredPart<Target> {
   /** Its path in the backup. */
   readonly name: string;
@@ -99,7 +103,10 @@ export function dumpTarget(
   };
 }
 
-/** Returns the servers whose backup has no passwords. `pg_dumpall --no-role-passwords` leaves them out, as managed databases need it. */
+/**
+ * Returns the servers whose backup has no passwords. `pg_dumpall --no-role-passwords` omits them, and managed
+ * databases require that option.
+ */
 export async function findNewAccounts(stored: readonly StoredTarget[]): Promise<Set<string>> {
   const servers = new Set<string>();
   for (const { target, roles } of stored) {

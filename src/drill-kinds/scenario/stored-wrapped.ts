@@ -1,4 +1,5 @@
-// Restores the stored parts that a drill has wrapped in objects of its own. The restore sequence can't look them up in advance.
+// Restores the stored parts that a drill has wrapped in objects of its own. The restore sequence can't look
+// them up in advance.
 import { hideNamesIn } from '../../pipeline/verify/baseline/files/without-names.ts';
 import type { Volume } from '../../lab/containers/volume.ts';
 import { newRestored } from '../../pipeline/verify/checks/restored.ts';

@@ -1,5 +1,5 @@
-// A user's stacks as the workload of a drill: deployed from their own compose files, restored in the right order, and compared with what
-// they were before the backup.
+// A user's stacks as the workload of a drill: deployed from their own compose files, restored in the right
+// order, and compared with their state before the backup.
 import { dirname } from 'node:path';
 import { callingFile } from '../../drill/drill.ts';
 import { currentRun } from '../../drill/current-run.ts';
@@ -63,15 +63,17 @@ export type StackOptions = Pick<
 > &
   Partial<RecordCommands> & {
     /**
-     * Role of the node that gets the data of services whose constraints leave the choice. On a worker, it can be lost without the swarm.
-     * Default `manager`.
+     * Role of the node that gets the data of services whose constraints allow any node. A worker can be
+     * destroyed with its data while the swarm survives. Default `manager`.
      */
     readonly dataOn?: 'manager' | 'worker';
     /** Spreads the services over this many nodes, as their constraints say. Default: as few nodes as possible. */
     readonly nodes?: Topology;
     /**
-     * Says of mounted paths whether the lab gets them: `{ './conf': { project: 'settings' }, './cache': { empty: 'rebuilt at start' } }`. Default:
-     * what services can only read, and what a fresh clone has. `empty` also declares a volume disposable, so that it is not compared.
+     * Which bind mounts are copied into the lab:
+     * `{ './conf': { project: 'settings' }, './cache': { empty: 'rebuilt at start' } }`. Default: read-only
+     * mounts, and the files that a fresh clone has. `empty` also declares a volume disposable, so that it is
+     * not compared.
      */
     readonly mounts?: Readonly<Record<string, { readonly project: string } | { readonly empty: string }>>;
   };
@@ -81,14 +83,18 @@ type PlaceField = NonNullable<RunbookFields['place']>[string];
 
 /** The fields of `runbook` in a drill file. */
 export interface RunbookOptions extends Omit<RunbookFields, 'place'> {
-  /** By path on the manager: what a drill file can place there, or the artifact of a volume, which becomes a folder. */
+  /**
+   * By path on the manager: a value as in a drill file, or the artifact of a volume, which is restored there
+   * as a folder.
+   */
   readonly place?: Readonly<Record<string, PlaceField | RestoresInto<Volume>>>;
 }
 
 /**
  * Reads the compose files of one or several stacks, by the names that they are deployed under.
  * @param files by the name of the stack, relative to the calling file
- * @throws DrillError `usage` for a file that is missing or no compose file, and if the drill's own records have no place
+ * @throws DrillError `usage` for a file that is missing or no compose file, and if the drill has nowhere to
+ * write its test records
  */
 export async function stack(
   files: NonNullable<BackupDrillInput['stack']>,
@@ -98,7 +104,7 @@ export async function stack(
 }
 
 /**
- * Reads a project of `docker compose`, for all that a drill does with `stack`. It runs on the first node.
+ * Reads a Compose project, which a drill can use like the result of `stack`. It runs on the first node.
  * @param files as `compose` in a drill file, relative to the calling file
  * @throws DrillError as `stack`, and if Compose refuses the project
  */
@@ -124,7 +130,10 @@ async function readWorkload(
   return workload;
 }
 
-/** The stacks of some compose files, for a drill: which nodes and images they need, and how they are deployed and restored. */
+/**
+ * The stacks of some compose files, for a drill: which nodes and images they need, and how they are deployed
+ * and restored.
+ */
 export class StackWorkload {
   /** The nodes that the constraints of the services need. */
   readonly topology: Topology;
@@ -162,7 +171,7 @@ export class StackWorkload {
     ];
   }
 
-  /** Creates what the files call external, deploys the stacks and waits for their services. */
+  /** Creates the external networks, secrets and configs, deploys the stacks and waits for their services. */
   async deploy(swarm: Swarm): Promise<DeployedStacks> {
     const session = this.#sessionOn(swarm);
     const deployment = scenarioDeployment(session);
@@ -174,8 +183,9 @@ export class StackWorkload {
   }
 
   /**
-   * Restores the data to a swarm that was itself restored with its services, or to a new one, to which it deploys them: first the volumes,
-   * then the dumps into their running servers, then everything else starts. No service finds a volume that is still empty.
+   * Restores the data, and first deploys the stacks if the swarm lacks them. It restores the volumes, loads
+   * the dumps into their running servers, and then starts the other services. No service starts on a volume
+   * that is still empty.
    */
   async restoreInto(swarm: Swarm, what: StackData): Promise<DeployedStacks> {
     const began = monotonic();
@@ -203,7 +213,7 @@ export class StackWorkload {
   }
 
   /**
-   * Restores as people do: follows their own script or page on the first manager of a new swarm.
+   * Follows the team's own restore script or page on the first manager of a new swarm.
    * @param fields as in a drill file; paths start from the calling file, and `place` also takes artifacts of volumes
    * @throws DrillError `runbook-stopped`, a finding, for a line that fails, also if the runbook goes on
    */
@@ -257,12 +267,15 @@ export class StackWorkload {
     );
   }
 
-  /** A swarm that was restored from its state must keep its identity, even if it has lost the services. */
+  /**
+   * Only a new swarm counts as rebuilt. One that was restored from its state must keep its identity, even if
+   * it has lost the services.
+   */
   #noteDeployment(swarm: Swarm): void {
     if (swarm.isNew && currentRun()?.phase === 'restore') this.#rebuilt.add(swarm);
   }
 
-  /** @param stored what the backup provides instead of the project */
+  /** @param stored the restored parts. Their bind mounts get no files from the project */
   #sessionOn(swarm: Swarm, stored: readonly StoredTarget[] = []): Session {
     const sources = stored.flatMap(({ target }) => (target.kind === 'files' ? target.source : []));
     return {

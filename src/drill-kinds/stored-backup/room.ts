@@ -1,4 +1,4 @@
-// Whether a drill fits on the disk and into a night, before it starts, and which `part` would.
+// Estimates the disk space and time that a drill needs, and suggests a `part` if it exceeds the disk or a night.
 import { existsSync } from 'node:fs';
 import type { CheckedNeed, Room } from '../../drill/conditions.ts';
 import type { LeastSpace } from '../../support/space/space-guard.ts';
@@ -11,17 +11,23 @@ import { databaseIn } from '../../project/drill-file/may-be-in-parts.ts';
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { formatRoughly } from '../../support/size.ts';
 
-/** Bytes a second, as a small machine restores them from a disk of its own. */
+/** Restore speeds in bytes per second, for a small machine with the backup on a local disk. */
 const SPEED = { files: 50e6, dump: 10e6, load: 10e6 };
-/** In bytes, about, with the copy that the nodes share: the images of the lab, and each of the user's. */
+/**
+ * Rough sizes in bytes of the lab's images and of each user image, including the unpacked copy that the nodes
+ * share.
+ */
 const IMAGES = { lab: 1.2e9, each: 0.6e9 };
-/** In seconds: nodes, services and checks. */
-const BESIDES = 90;
+/** Seconds for starting the nodes and services, and for the checks. */
+const OVERHEAD = 90;
 const NIGHT = 8 * 3600;
 
 const DATA_ROOT = '/var/lib/docker';
 
-/** The embedded lab is in the cache. @param choose returns the engine of a run, and is called only if this machine has Docker */
+/**
+ * Returns the free disk space for the lab: in Docker's data root, or in the cache for the embedded lab.
+ * @param choose returns the engine of a run, and is called only if this machine has Docker
+ */
 export async function findRoom(choose: () => Promise<{ readonly kind: string } | undefined>): Promise<Room> {
   const isStaged = existsSync(DATA_ROOT) && (await choose())?.kind !== 'embedded';
   const { bavail = 0, bsize = 0 } =
@@ -47,20 +53,23 @@ const diskOf = ({ target, item, part }: Sized, isStaged = false): number =>
 const timeOf = ({ target, item, part }: Sized): number =>
   (part && !item.isSlow ? part.item : item).bytes / SPEED[target.kind];
 
-/** The size of the data as it is stored: what is compressed, or loaded into a server, takes more. */
+/** The size of the backup is a lower bound: unpacked files and loaded dumps take more space. */
 export const leastSpace = (found: readonly Sized[], restore: Restore): LeastSpace => ({
   bytes: sum(found, ({ item, part }) => (part?.item ?? item).bytes),
   reduce: (free) => proposePart(found, restore, free)?.advice,
 });
 
-/** Returns the `part` of the largest directory with which the drill fits on the disk and into a night, if there is one. */
+/**
+ * Returns the `part` of the largest directory with which the drill fits on the disk and into a night, if
+ * there is one.
+ */
 function proposePart(found: readonly Sized[], { drill, stacks }: Restore, free: number) {
   const largest = found
     .filter(({ target, item }) => target.kind === 'files' && item.inParts && !drill.runbook)
     .sort((a, b) => diskOf(b) - diskOf(a))
     .find(({ target }) => databaseIn(target, stacks) === undefined);
   const others = found.filter((one) => one !== largest);
-  // The rest is for images, growth and a second copy.
+  // Use a third of the space and half of the time. The rest is for images, growth and a second copy.
   const fitting = Math.min(
     (free - sum(others, diskOf)) / 3,
     ((NIGHT - sum(others, timeOf)) / 2) * SPEED.files,
@@ -78,7 +87,7 @@ export function checkRoom(
   { free, isStaged }: Room,
 ): CheckedNeed[] {
   const { images = [] } = restore;
-  const [needed, seconds] = [sum(found, (one) => diskOf(one, isStaged)), BESIDES + sum(found, timeOf)];
+  const [needed, seconds] = [sum(found, (one) => diskOf(one, isStaged)), OVERHEAD + sum(found, timeOf)];
   const proposal = proposePart(found, restore, free);
   const ofImages = IMAGES.lab + IMAGES.each * new Set(images.map(({ name }) => name)).size;
   const disk = {

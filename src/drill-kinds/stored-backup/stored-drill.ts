@@ -42,7 +42,8 @@ import { hasNoApplication } from '../../pipeline/deploy/session.ts';
 
 /** @throws DrillError `usage` */
 export async function declareStoredDrill(file: string, written: BackupDrill): Promise<Drill> {
-  // The first check goes on with the stores from which the compose files were read. Then their listings can go.
+  // The first `check` reuses the backup sources that were opened to read the compose files. It takes them out
+  // of this list, so that their listings can be garbage-collected afterwards.
   const opened = [storesOf(dirname(file))];
   const generateStack = isDumpAlone(written) ? withServers : undefined;
   const read = await readDrill(file, written, { open: opened[0], generateStack }).catch((error: unknown) => {
@@ -114,7 +115,7 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
       // A query must not see the data before the application has migrated it.
       if (isUpgrade && (runner === 'dump' || (await areServicesUp(restored, { drillFile: file, reports }))))
         upAt = monotonic();
-      // The servers have answered when their rows were counted.
+      // The servers of a dump alone have already responded, because their rows were counted.
       if (questions.length === 0 && runner === 'dump') return { answered: true };
       // A manifest may prove the data without an expectation. The recovery then ends when the services run.
       if (questions.length === 0 && found.manifests?.usable[0])
@@ -189,14 +190,17 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
 
 const readOfDrills = new WeakMap<Drill, ReadDrill | DrillError>();
 
-/** Returns the fields and files of a drill of a stored backup; undefined for any other drill. @throws DrillError if the backup lacks them */
+/**
+ * Returns the fields and files of a drill of a stored backup; undefined for any other drill.
+ * @throws DrillError if the backup lacks them
+ */
 export function readOf(drill: Drill): ReadDrill | undefined {
   const read = readOfDrills.get(drill);
   if (read instanceof DrillError) throw read;
   return read;
 }
 
-/** Returns what is known of the drill without looking into a store. */
+/** Returns the properties of the plan that don't depend on the contents of the backup. */
 const describePlan = ({ runbook, stacks, targets }: ReadDrill, isUpgrade: boolean) => ({
   failure: STORED_BACKUP,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),

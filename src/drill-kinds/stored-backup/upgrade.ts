@@ -1,4 +1,5 @@
-// An upgrade rehearsal: counts the restored data before the application starts with its new image, and again after it has migrated it.
+// An upgrade rehearsal: counts the restored data before the application starts with its new image, and again
+// after it has migrated it.
 import { countDatabaseFile } from '../../databases/all.ts';
 import { isCountable } from '../../databases/recognise.ts';
 import { recoveryLimit } from '../../drill/rto.ts';
@@ -42,7 +43,7 @@ export async function restoreForUpgrade(
   return { ...restored, ...before };
 }
 
-/** A new image may expect its data at another path, and say so. */
+/** A new image may expect its data at another path. If its crash log mentions a mount, the hint names that line. */
 function pointToMount(error: unknown, { stacks }: ReadDrill): unknown {
   if (!(error instanceof DrillError) || error.code !== 'service-crashes') return error;
   const { message, code, blame, output = '' } = error;
@@ -57,7 +58,7 @@ function pointToMount(error: unknown, { stacks }: ReadDrill): unknown {
   return error;
 }
 
-/** Returns each server by its full name, and each database file by its restore target. */
+/** Counts the rows of every database. The key is a server's full name, or the restore target of a database file. */
 const countAll = (
   doing: string,
   session: Session,

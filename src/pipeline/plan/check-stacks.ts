@@ -26,11 +26,12 @@ export async function checkStacks(
   base: string,
 ): Promise<CheckedNeed[]> {
   const { drill, images, stacks, env } = request;
-  // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
+  // A runbook may deploy the file with `docker compose`, which has other rules. If Docker refuses it, the
+  // runbook fails.
   if (!drill.runbook) requireAccepted(request);
   requireNames(request);
   await requireHeaders(drill.expect, base);
-  // Whether they can be had is checked by `validate`, or when the lab opens.
+  // Only the names are checked here. `validate` and the lab check that the images are available.
   for (const { name, isOptional } of images) if (isOptional !== true) requireImageName(name, stacks);
   // A runbook sets the variables itself.
   if (drill.runbook) return [];
@@ -47,12 +48,12 @@ export async function checkStacks(
   ];
 }
 
-/** Has the Docker of this machine read the files, if there is one: its schema has more rules than ours. */
+/** Runs `docker stack config` if Docker is installed, because its schema has more rules than ours. */
 async function checkStack(
   { name, files, services, project, backedUp }: StackFacts,
   env: ReadDrill['env'],
 ): Promise<CheckedNeed> {
-  // Compose has read it.
+  // Compose has already validated a project when it was read.
   if (project) return { subject: `project ${name}`, state: 'ok', detail: count(services.length, 'service') };
   const need = { subject: `stack ${name}`, detail: count(services.length, 'service') };
   const argv = [
@@ -115,18 +116,21 @@ function requireImageName(name: string, stacks: readonly StackFacts[]): void {
 export function requireNames({ drill, stacks, leftOut, targets }: Names): void {
   for (const kind of ['secret', 'config'] as const) {
     const externals = stacks.flatMap((stack) => stack[`${kind}s`]).filter(({ isExternal }) => isExternal);
-    // In the swarm, an external one has no other name.
+    // An external secret or config must be given by its name in the swarm.
     const known = externals.map(({ fullName }) => ({ name: fullName, fullName }));
     for (const name of Object.keys(drill[`${kind}s`] ?? {}))
       findNamed(`external ${kind}`, name, known, `${kind}s.${name}`);
   }
-  // The runbook decides what there is.
+  // Without compose files, only the runbook knows which services exist.
   if (!namesStacks(drill)) return;
   if (drill.tests) findTestService(drill.tests, { stacks, leftOut });
   listAskedServices({ drill, stacks, leftOut, targets });
 }
 
-/** Returns the full names of the services that the expectations query. @throws DrillError `usage` for a name that no stack has */
+/**
+ * Returns the full names of the services that the expectations query.
+ * @throws DrillError `usage` for a name that no stack has
+ */
 export function listAskedServices({ drill, stacks, leftOut, targets }: Names): string[] {
   // Only names are looked up: there is no swarm yet.
   const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) } as unknown as Session;

@@ -1,4 +1,4 @@
-// What the runner has to know of a drill file before it starts: nodes, images, objectives and tags.
+// What the runner needs from a drill file before the drill starts: nodes, images, objectives and tags.
 import type { Conditions } from '../../drill/conditions.ts';
 import { DEFAULT_TAGS, type Tag } from '../../drill/tags.ts';
 import { managerWith } from '../../lab/image/recipes.ts';

@@ -1,4 +1,5 @@
-// What a drill of a stored backup needs of the machine that it is started on, told from its fields: `ci init` writes jobs that have it.
+// The packages, files and variables that a drill file needs on the machine that runs it. `ci init` writes
+// jobs that provide them.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { MachineNeeds } from '../../drill/conditions.ts';
@@ -43,7 +44,7 @@ async function findNamed(drill: BackupDrill, base: string, stacks: readonly Stac
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
   const named = [
     ...[drill.env].flat().flatMap((one) => (typeof one === 'string' && !isInBackup(one) ? one : [])),
-    // Docker reads them by itself, and git often ignores them.
+    // The drill file does not name these files, but Docker reads them, and git often ignores them.
     ...stacks.flatMap(({ project, files, envFiles, secrets }) => [
       ...(project ? files : []),
       ...envFiles,
@@ -67,7 +68,7 @@ export async function findMachineNeeds(
   const { stores, needs, values, files, directories } = await findNamed(drill, base, stacks);
   const configs = stacks.flatMap((stack) => stack.configs.flatMap(({ file }) => file ?? []));
   const placed = Object.values(drill.runbook?.place ?? {}).filter((one) => typeof one === 'string');
-  // Mostly committed, so they count only where git can be asked.
+  // These are usually committed, so they are listed only if git says that they are not.
   const others = [...configs, ...placed.map((name) => resolvePath(base, name))].filter(isFile);
   return {
     packages: unique([...needs.flatMap(({ packages }) => packages), ...(namesZip(drill) ? ['7zip'] : [])]),
@@ -86,7 +87,7 @@ const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false
 
 const unique = (values: readonly string[]): string[] => [...new Set(values)];
 
-/** Returns the store of the drill, and those that an entry has for itself. */
+/** Returns every backup source: the drill's `from`, and those of the swarm state, restore targets and copies. */
 export function sourcesOf({ from, swarm, restore, copies = {} }: BackupDrill): Source[] {
   const entries = [...Object.values(restore), ...Object.values(copies)].filter(
     (one) => typeof one === 'object',
@@ -95,7 +96,7 @@ export function sourcesOf({ from, swarm, restore, copies = {} }: BackupDrill): S
   return [from, swarm?.from, ...own].filter((one) => one !== undefined);
 }
 
-/** Returns the paths of which a fresh clone of the project has nothing: undefined where git can't be asked. */
+/** Returns the paths that a fresh clone of the project lacks; undefined outside of a git repository. */
 async function notCloned(paths: readonly string[], base: string): Promise<string[] | undefined> {
   if (paths.length === 0) return [];
   const top = await findRepository(realpathSync(base)).catch(() => undefined);
@@ -106,7 +107,7 @@ async function notCloned(paths: readonly string[], base: string): Promise<string
   return known.filter(({ real }) => !files.some((one) => isWithin(one.path, real))).map(({ path }) => path);
 }
 
-/** Of the file itself, also if it is missing here. */
+/** Resolves symlinks in the directory only, because the file itself may be missing. */
 function realPath(path: string): string {
   try {
     return join(realpathSync(dirname(path)), basename(path));

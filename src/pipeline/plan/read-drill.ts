@@ -1,4 +1,5 @@
-// A drill file with all that it names on this machine: stacks, runbook, targets, images. Nothing has been looked for in a store yet.
+// Reads a drill file and what it refers to: stacks, runbook, restore targets and images. It does not look for
+// the targets in the backup.
 import { dirname } from 'node:path';
 import type { NamedImage } from '../../lab/lab.ts';
 import { knowNames } from '../../support/redaction/names.ts';
@@ -26,12 +27,12 @@ import { type FindOptions, storesOf } from '../locate/find-stored.ts';
 export interface ReadDrill extends Stacks {
   /** Absolute path of the drill file. */
   readonly file: string;
-  /** Its directory, from which paths in it start. */
+  /** Its directory. Relative paths in the file start there. */
   readonly base: string;
   readonly drill: BackupDrill;
   readonly runbook: PlannedRunbook | undefined;
   readonly targets: readonly Target[];
-  /** Stacks whose compose files are known: those of the drill or, if it names none, those that people bring to the manager. */
+  /** Stacks whose compose files are known: those of the drill or, if it names none, those in `runbook.place`. */
   readonly knownStacks: readonly StackFacts[];
   readonly images: readonly NamedImage[];
 }
@@ -82,7 +83,8 @@ function readTargets(drill: BackupDrill, stacks: readonly StackFacts[]): Target[
     return targets;
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    // A mount that Docker refuses, or whose variable has no value, is not where the drill file says. A runbook sets variables itself.
+    // A target may be unknown only because Docker refuses its mount, or because a variable in it has no value.
+    // Neither applies to a runbook, which sets the variables itself.
     if (!drill.runbook) requireAccepted({ stacks });
     const unset = stacks.flatMap(({ variables }) => variables).filter(({ isSet }) => !isSet);
     const names = [...new Set(unset.map(({ name }) => name))].join(', ');

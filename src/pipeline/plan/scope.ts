@@ -1,4 +1,4 @@
-// What decides how much a drill of a stored backup can find, as its plan records it. It is the same in each checkout.
+// The settings that limit what a drill can detect, for the recorded plan. They are the same in every checkout.
 import type { Conditions } from '../../drill/conditions.ts';
 import { shown } from '../../drill/shown-text.ts';
 import { digestKeyId, keyedDigest } from '../../support/keyed-digest.ts';
@@ -7,13 +7,17 @@ import { sha256 } from '../../support/sha256.ts';
 import type { BackupDrill, RestoreEntry } from '../../project/drill-file/definition.ts';
 import { sourcesOf } from './machine-needs.ts';
 
-/** Keyed digests are getters, because a run chooses their key after it has loaded its drills. @param drill as it is written */
+/**
+ * Keyed digests are getters, because a run chooses their key after it has loaded its drills.
+ * @param drill as it is written
+ */
 export function scopeOf(drill: BackupDrill): NonNullable<Conditions['scope']> {
   const entries = Object.entries(drill.restore).map(
     ([name, entry]) => [redactPasswords(name), entry] as const,
   );
   const sources = [...new Set(sourcesOf(drill).map((one) => JSON.stringify(one)))].sort().join('\n');
-  // A command may have a password, and so may an address with an account or with options.
+  // A `fetch` command, or an address with a user or options, may contain a password. A plain hash would allow
+  // guessing it.
   const isKeyed = /"fetch":|[@=?]/.test(sources);
   return {
     get stores() {
@@ -47,6 +51,6 @@ export function scopeOf(drill: BackupDrill): NonNullable<Conditions['scope']> {
   };
 }
 
-/** The first field of each kind of entry has it. */
+/** In every kind of restore target, the first field is the path in the backup. */
 const digestOfPath = (entry: RestoreEntry): string =>
   sha256(JSON.stringify(Object.values(entry)[0])).slice(0, 16);

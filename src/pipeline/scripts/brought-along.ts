@@ -1,4 +1,5 @@
-// What the field `place` copies to the manager before a runbook or backup script runs: local files and folders, and values.
+// What the field `place` copies to the manager before a runbook or backup script runs: local files and
+// folders, and values.
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { STORE_KINDS } from '../../sources/kinds.ts';
@@ -10,7 +11,7 @@ import type { StackFacts } from '../../project/compose/facts.ts';
 import { readValue } from '../deploy/externals.ts';
 import { type HostFile, listFiles } from '../deploy/host-files.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
-import type { PlaceField } from './placed.ts';
+import type { WithPlace } from './placed.ts';
 import { collectedOf } from '../../sources/collected.ts';
 import { fieldPath } from '../../support/field-path.ts';
 
@@ -22,9 +23,13 @@ export interface BroughtAlong {
   readonly secrets: readonly string[];
 }
 
-/** @param options.base directory of the drill file @param options.stores see `storesOf` @throws DrillError `usage` for what is not there */
+/**
+ * @param options.base directory of the drill file
+ * @param options.stores see `storesOf`
+ * @throws DrillError `usage` for what is not there
+ */
 export async function readBroughtAlong(
-  { place }: PlaceField,
+  { place }: WithPlace,
   {
     base,
     stacks,
@@ -94,7 +99,10 @@ async function listSecrets(files: readonly HostFile[], values: readonly Buffer[]
     .toSorted((a, b) => b.length - a.length);
 }
 
-/** Leaves live data out: what services write to, but for the files that git has there, and those that Docker reads with the compose file. */
+/**
+ * Leaves live data out: what services write to, but for the files that git has there, and those that Docker
+ * reads with the compose file.
+ */
 async function listPlaced(
   path: string,
   real: string,

@@ -1,4 +1,4 @@
-// A node loses its network until the swarm has given it up.
+// A node loses its network until the swarm marks it as down.
 import type { Reversible } from '../../../model/disaster.ts';
 import * as disasters from '../../../pipeline/destroy/disasters.ts';
 import { waitUntil } from '../../../support/poll.ts';
@@ -12,7 +12,7 @@ export const nodeCutOff = (node: string): Failure<Reversible<unknown>> => ({
       const members = await Promise.any(swarm.managers.map(({ engine }) => engine.nodes.list())).catch(
         () => [],
       );
-      // Two managers have no quorum now, and list nothing.
+      // A swarm of two managers has lost its quorum now, and lists no nodes.
       const isNoticed = members.length === 0 || members.some(({ Status }) => Status.State === 'down');
       return isNoticed ? { done: true } : { notYet: 'every node is still listed as ready' };
     };

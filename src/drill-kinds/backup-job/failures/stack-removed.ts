@@ -3,6 +3,6 @@ import type { Failure } from './failure.ts';
 
 export const stackRemoved = (anonymous: readonly string[]): Failure => ({
   disaster: (app) => app.removeStacks(),
-  // It deploys what is gone, also if there is nothing to restore.
+  // `restore` deploys the stacks again, even if the list of targets is empty.
   recover: (app) => app.restore(anonymous),
 });

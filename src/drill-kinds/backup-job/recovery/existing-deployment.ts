@@ -1,4 +1,4 @@
-// Stops, starts and deploys the services of an application of which a part has survived.
+// Stops, starts and deploys the services of an application that has partly survived.
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import { serviceOf } from '../../../lab/swarm/service/containers.ts';
 import { updateByForce } from '../../../lab/swarm/service/edit-service.ts';
@@ -23,7 +23,7 @@ export const existingDeployment = (session: Session, affected: AffectedServices)
     orchestratorOf(session).reusesContainers ? stopContainers(session, affected) : holdTasks(session),
 });
 
-/** A container that only stops keeps its anonymous volumes. */
+/** Stops the affected containers, which keeps their anonymous volumes. Removes only those in `replaced`. */
 async function stopContainers(session: Session, { stopped, replaced }: AffectedServices): Promise<void> {
   const { engine } = nodeOfProjects(session.swarm);
   const all = (await listOwn(engine)).filter((one) => stopped.has(serviceOf(one)));
@@ -38,7 +38,10 @@ async function stopContainers(session: Session, { stopped, replaced }: AffectedS
   );
 }
 
-/** Swarm replaces a killed task only if its restart policy says so. A real restore starts the service whatever that is. */
+/**
+ * Swarm replaces a killed task only if its restart policy allows that. A real restore always starts the
+ * service, so services with a limited policy get a forced update.
+ */
 async function holdTasks(session: Session): Promise<void> {
   const { swarm } = session;
   await holdServices(session);
@@ -61,7 +64,7 @@ export async function deployAgain(session: Session, externals: readonly ReadValu
     const { engine } = nodeOfProjects(swarm);
     await createVolumes(session);
     if ((await listOwn(engine)).length > 0) return false;
-    // `docker compose down` leaves them, and a new machine has none.
+    // The compose files are still there after `docker compose down`, but not on a new machine.
     const hasFiles = await nodeOfProjects(swarm)
       .exec(['test', '-d', ...stacks.slice(0, 1).map(folderOf)])
       .then(

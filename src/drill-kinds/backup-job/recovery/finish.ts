@@ -19,7 +19,7 @@ export async function finishRecovery(recovery: Recovery): Promise<void> {
   if (recovery.whole) return;
   const { session } = recovery;
   await requireAllNodes(session);
-  // A restore on new nodes reports these as it deploys.
+  // `restoreAll` reports how the lab has changed the compose files. Other recoveries have to do it here.
   reportFact({ event: 'adapted', differences: await deploymentOf(session).describeChanges() });
   await recovery.prepareNodes();
   const { swarm } = session;
@@ -44,7 +44,10 @@ export async function finishRecovery(recovery: Recovery): Promise<void> {
   );
 }
 
-/** Without a leader, Docker says so or only times out. @throws the error, or a finding that names the lost quorum */
+/**
+ * Without a leader, Docker either reports that or just times out.
+ * @throws a finding if the quorum is still lost, and otherwise the same error
+ */
 export async function explainFailedRecovery({ session }: Recovery, error: unknown): Promise<never> {
   const lacksLeader =
     (error instanceof DrillError && error.code === 'no-manager') ||
@@ -71,7 +74,7 @@ async function requireAllNodes(session: Session): Promise<void> {
   throw finding(fault.text, { code: fault.code, hint: adviceOf(fault), findings: [fault] });
 }
 
-/** A node that was cut off still runs tasks that the swarm has replaced. They answer, and end a moment later. */
+/** A node that was cut off still runs tasks that the swarm has replaced. They would answer requests, and then stop. */
 async function awaitOldTasks(session: Session): Promise<void> {
   const look = async () => {
     const running = (await inspectContainers(session)).filter(isRunning);

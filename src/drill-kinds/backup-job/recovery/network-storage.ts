@@ -1,5 +1,5 @@
-// Lets network storage survive the loss of a node. The lab has a local volume in its place, so it copies that volume from the disk of a
-// destroyed node to the node that replaces it.
+// Lets network storage survive the loss of a node. The lab simulates it with a local volume, so it copies
+// that volume from the disk of a destroyed node to the node that replaces it.
 import { listVolumeUsers } from '../../../lab/containers/volume.ts';
 import type { Labels } from '../../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
@@ -17,7 +17,7 @@ export interface Share {
   readonly labels: Labels;
 }
 
-/** Has each node save its shares when it is destroyed, as they are after its last write. */
+/** Arranges that a node's shares are copied just before its disk is removed, so that they include its last write. */
 export async function keepShares({ swarm, stacks }: Session): Promise<Share[]> {
   const { site } = swarm;
   const names = stacks
@@ -42,7 +42,7 @@ export async function attachShares({ swarm }: Session, node: Node, shares: reado
   for (const share of shares.filter((one) => one.node === node.name)) {
     const { name, labels } = share;
     await volumes.create({ Name: name, Labels: labels });
-    // A recovery of the user's may have let tasks start already. Swarm replaces them.
+    // The user's `recover` may have started tasks on the empty volume. Remove them, and Swarm starts new ones.
     for (const { Id } of await listVolumeUsers({ node, name })) await ignoreNotFound(containers.remove(Id));
     await copy(site, share, saved(share), onDisk(site, node, share));
   }

@@ -31,7 +31,7 @@ export class Recovery {
   readonly #seeded: Seeded;
   readonly #shares: readonly Share[];
   readonly #recorder: RestoreRecorder;
-  /** The ids of the nodes that have what the lab adds to a node. */
+  /** The ids of the nodes that already have their bind mounts and network storage. */
   readonly #prepared: Set<string>;
 
   constructor(
@@ -61,7 +61,7 @@ export class Recovery {
     else await replaceNodes(this.session);
   }
 
-  /** Gives new nodes their bind mounts and their network storage, whoever has started them. */
+  /** Gives new nodes their bind mounts and their network storage, also if the user's `recover` started them. */
   async prepareNodes(): Promise<void> {
     const added = this.session.swarm.nodes.filter(({ id }) => !this.#prepared.has(id));
     if (added.length === 0) return;

@@ -13,7 +13,7 @@ import { operatorCommand, step } from '../../../support/trace.ts';
 import { sessionOn } from '../../../pipeline/restore/restorer/restore-backup.ts';
 import type { TakenBackup } from '../take-backup.ts';
 
-/** The services of the new nodes stay held back. */
+/** No service starts on the new nodes yet. */
 export async function replaceNodes(session: Session): Promise<void> {
   const { swarm, nodes } = session;
   const lost = nodes.nodes.filter(({ name }) => !swarm.nodes.some((node) => node.name === name));
@@ -57,7 +57,10 @@ async function createSwarm({ swarm, nodes }: Session, lost: readonly PlannedNode
   for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
 }
 
-/** Copies what the lab has put on the first nodes: the files of the project, and those for its storage servers. */
+/**
+ * Gives new nodes the files that the original ones got: those of the project, and those for reaching the
+ * lab's storage servers.
+ */
 export async function prepareReplacements(
   session: Session,
   added: readonly Node[],

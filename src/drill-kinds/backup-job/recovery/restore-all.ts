@@ -1,4 +1,5 @@
-// Restores the job's backup with the code of the nightly drill, and reads the result before the application can change it.
+// Restores the job's backup with the code of the nightly drill, and reads the result before the application
+// can change it.
 import { runsSql } from '../../../databases/recognise.ts';
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
 import { patientLimit } from '../../../drill/rto.ts';
@@ -61,7 +62,10 @@ const READING = 'read the restored data';
 const serversOf = (session: Session): ServiceFacts[] =>
   servicesToStart(session).filter(({ database }) => database !== undefined);
 
-/** A server that was restored as files, or not at all, does not run yet. @param options.only the full names of the servers to read */
+/**
+ * Reads the restored data. First starts the servers that no dump was loaded into, because these don't run yet.
+ * @param options.only the full names of the servers to read
+ */
 export async function readBeforeStart(
   session: Session,
   data: DataSet,
@@ -104,7 +108,10 @@ async function awaitStartedServers({ swarm }: Session, data: DataSet): Promise<v
   }
 }
 
-/** An error about an empty or damaged file begins with its path in the backup, which need not say whose data it held. */
+/**
+ * Adds the restore target to an error about an empty or damaged file. Its path in the backup may not show
+ * whose data it held.
+ */
 export function nameLostData(error: unknown, { stored }: FoundBackup): unknown {
   if (!(error instanceof DrillError) || error.blame !== 'finding') return error;
   const lost = stored.find(({ item }) =>

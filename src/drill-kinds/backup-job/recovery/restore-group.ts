@@ -32,14 +32,17 @@ export interface RestoredGroup {
   readonly data: RestoredData;
   /** Of these targets only, read before the application started. */
   readonly snapshot: Snapshot;
-  /** The files of the other targets, if no service ran. A database server would have to start first. */
+  /**
+   * The files of the other targets, if all services were down. It has no databases, since their servers would
+   * have to start.
+   */
   readonly survivors?: Snapshot | undefined;
 }
 
 interface Context {
   readonly backup: TakenBackup;
   readonly externals: readonly ReadValue[];
-  /** Those from before the disaster. */
+  /** The containers just before the disaster. */
   readonly containers: readonly StackContainer[];
   readonly recorder: RestoreRecorder;
 }
@@ -49,7 +52,7 @@ const NOTHING: Omit<RestoredGroup, 'group'> = {
   snapshot: { copies: [], servers: new Map() },
 };
 
-/** The group may be empty: then it only deploys what is gone. */
+/** Deploys the stacks again if they were removed, and restores the group, which may be empty. */
 export async function restoreGroup(
   session: Session,
   group: TargetGroup,
@@ -129,12 +132,13 @@ function narrow(
 
 async function empty(session: Session, { mounts }: TargetGroup): Promise<void> {
   const { swarm, stacks, ofProject = [], restoredFiles: restored = [] } = session;
-  // Stopped containers of a project still count as users of their volumes, and have to stay.
+  // The stopped containers of a Compose project must stay, and Docker won't remove their volumes. These are
+  // emptied instead.
   for (const copy of await locateCopies(session, mounts))
     await (orchestratorOf(session).reusesContainers && !isBindMount(copy)
       ? emptyVolume(copy)
       : emptyMount(copy));
-  // The project's own files in those directories come back with it. Those in other directories stay as they are.
+  // Copy the project's own files into the emptied directories again. Other directories stay as they are.
   const inside = ofProject.filter(({ path }) =>
     mounts.some(({ source }) => `${path}/`.startsWith(`${source}/`)),
   );

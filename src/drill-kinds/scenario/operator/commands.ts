@@ -15,7 +15,7 @@ import type { Swarm } from '../../../lab/swarm/swarm.ts';
 export async function runDocker(swarm: Swarm, title: string, argv: readonly string[]): Promise<string> {
   const manager = await swarm.manager();
   const command = ['docker', ...argv];
-  // The CLI reads an object, and changes that version of it: Swarm may have changed it in between.
+  // The CLI reads an object and then updates that version. The update fails if Swarm has changed the object in between.
   const isOutdated = ({ message }: Error): boolean => message.includes('update out of sequence');
   return step(
     title,
@@ -24,7 +24,10 @@ export async function runDocker(swarm: Swarm, title: string, argv: readonly stri
   );
 }
 
-/** Lets the service run only on nodes with the label, e.g. `data==here`: a node without it never gets an empty volume. */
+/**
+ * Lets the service run only on nodes with the label, e.g. `data==here`: a node without it never gets an empty
+ * volume.
+ */
 export const pinService = (swarm: Swarm, service: string, label: string): Promise<string> =>
   runDocker(swarm, `pin ${service} to nodes with ${label}`, [
     ...['service', 'update', '--detach', '--constraint-add', `node.labels.${label}`, service],
@@ -40,8 +43,8 @@ export const scaleService = (swarm: Swarm, service: string, replicas: number): P
 const DRAINED_WITHIN = minutes(3);
 
 /**
- * Takes the node out of service, as before maintenance, and waits until its tasks have ended. Those that may run elsewhere start there, on
- * the volumes of that node: `swarm.converged()` waits for them.
+ * Takes the node out of service, as before maintenance, and waits until its tasks have ended. Those that may
+ * run elsewhere start there, on the volumes of that node: `swarm.converged()` waits for them.
  * @throws DrillError `no-node`; `command-failed`; `wait-timeout`
  */
 export async function drainNode(swarm: Swarm, name: string): Promise<void> {
@@ -56,7 +59,10 @@ export async function drainNode(swarm: Swarm, name: string): Promise<void> {
   await waitUntil(`${name} to be drained`, look, { limit: DRAINED_WITHIN });
 }
 
-/** Lets the node run tasks again after `drainNode`. Swarm moves none back by itself. @throws DrillError `no-node`; `command-failed` */
+/**
+ * Lets the node run tasks again after `drainNode`. Swarm moves none back by itself.
+ * @throws DrillError `no-node`; `command-failed`
+ */
 export async function activateNode(swarm: Swarm, name: string): Promise<void> {
   await setAvailability(swarm, swarm.node(name).name, 'active');
 }

@@ -1,4 +1,4 @@
-// What people do with the volume of a running service.
+// Operator tasks on the volume of a running service.
 import { evictAndEmptyVolume } from '../../../lab/containers/evict.ts';
 import { withServicesStopped } from '../../../lab/containers/stop-services.ts';
 import type { Volume } from '../../../lab/containers/volume.ts';
@@ -7,8 +7,8 @@ import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import type { Kept } from '../../../lab/vault/vault.ts';
 
 /**
- * Restores into a volume that a running service uses: stops the service, discards what it wrote to its empty volume since the disaster,
- * restores, and starts it again.
+ * Restores into a volume that a running service uses: stops the service, discards what it wrote to its empty
+ * volume since the disaster, restores, and starts it again.
  * @param service as the swarm knows it, e.g. `shop_web`
  * @throws DrillError as `withServicesStopped`, `evictAndEmptyVolume`, and the restore
  */
@@ -21,7 +21,10 @@ export const restoreWhileStopped = <T>(
     kept.restoreInto(await evictAndEmptyVolume(volume)),
   );
 
-/** Returns the volume that a running task of the service has mounted at that path, also one without a name. @throws DrillError `no-volume` */
+/**
+ * Returns the volume that a running task of the service has mounted at that path, also one without a name.
+ * @throws DrillError `no-volume`
+ */
 export async function volumeMountedAt(swarm: Swarm, service: string, path: string): Promise<Volume> {
   const { node, id } = await swarm.taskContainer(service);
   const { Mounts } = await node.engine.containers.inspect(id);

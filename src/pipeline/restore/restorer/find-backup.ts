@@ -1,4 +1,4 @@
-// What a drill finds before any node starts: the newest backup, what else the restore needs, and what nothing brings back.
+// Finds the newest backup, the other files and values that the restore needs, and the data that no target restores.
 import { partsFile } from '../../verify/trends/parts/memory.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { StoredBackup } from '../../../drill/stored-plan.ts';
@@ -16,7 +16,7 @@ import { findCopies } from '../../locate/copies/find-copies.ts';
 import { listNeededFiles } from '../../locate/copies/needed-files.ts';
 import { requireContainedLinks } from '../../locate/restored-links.ts';
 
-/** Returns how to look into the stores of the drill, which by default are opened anew. */
+/** Returns the options for searching the drill's backup sources. By default, the sources are opened again. */
 export const findOptionsOf = (
   { base, drill, targets, stacks }: ReadDrill,
   open = storesOf(base),
@@ -30,7 +30,7 @@ export const findOptionsOf = (
   open,
 });
 
-/** Reads the values of external secrets and configs that nothing else brings. */
+/** Reads the values of external secrets and configs that neither the swarm state nor the runbook provides. */
 export const readExternals = (
   { drill, base }: ReadDrill,
   restorer: Restorer,
@@ -67,9 +67,9 @@ export async function findBackup(
   ]);
   await requireContainedLinks(read.stacks, stored);
   const externals = await readExternals(read, restorer, swarm);
-  // Before the clock of the recovery starts.
+  // A missing header value must fail the drill before the recovery time starts to count.
   await requireHeaders(drill.expect, read.base);
-  // A backup that is not there is the result, whatever else is missing.
+  // This comes after the search, so that a missing backup is reported rather than a missing restore target.
   const origins = known ?? (await findOrigins({ ...read, options, withFetched: true }));
   if (origins.missingEntries.length > 0 && !canProve(origins.missingEntries, targets))
     requireEntries(origins.missingEntries);
@@ -89,7 +89,7 @@ export async function findBackup(
   };
 }
 
-/** Where the newest backup lacks a part, the last one that has it is listed. */
+/** If the newest backup lacks a restore target, lists the last backup that has it. */
 export async function listBackups(read: ReadDrill, at = new Date().toISOString()): Promise<StoredBackup[]> {
   const stored = await findStored(read.targets, { ...findOptionsOf(read), at });
   return stored.map(({ target, item }) => ({

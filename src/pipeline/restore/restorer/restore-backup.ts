@@ -1,4 +1,4 @@
-// Restores the backup that was found on an empty swarm, and says what the checks have to know of it.
+// Restores a backup on an empty swarm, and returns the input for the checks.
 import type { ProofRow } from '../../../model/disaster.ts';
 import { monotonic } from '../../../support/clock.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
@@ -37,19 +37,19 @@ export const sessionOn = (
   restoredFiles: found.stored.flatMap(({ target, mounted }) => (mounted ? target.name : [])),
 });
 
-/** @returns proof that the swarm has nothing of what will be restored */
+/** @returns proof that the swarm has none of the data that will be restored */
 export async function prepareSwarm(
   read: ReadDrill,
   restorer: Restorer,
   empty: OnEmptySwarm,
 ): Promise<readonly ProofRow[]> {
   const session = sessionOn(read, empty);
-  // The search must not count as recovery time.
+  // Finish the search for manifests now, so that it does not count as recovery time.
   await Promise.all([putFoldersOnDisk(session), empty.found.manifestSearch]);
   return restorer.prepare(session, empty.found);
 }
 
-/** @throws DrillError for what the store, a database or the runbook refuses; `usage` for an expectation that can't be asked */
+/** @throws DrillError if the backup source, a database or the runbook fails; `usage` for an invalid expectation */
 export async function restoreBackup(
   read: ReadDrill,
   restorer: Restorer,
@@ -59,7 +59,7 @@ export async function restoreBackup(
   const { found } = empty;
   const planned = sessionOn(read, empty);
   const ofProduction = found.swarm ? await restoreSwarm(planned, found.swarm, onArtifact) : [];
-  // A mistake in one of them ends the drill before it takes time.
+  // Parse the expectations first, so that a mistake in one ends the drill before the slow restore.
   const early = namesStacks(drill) ? questionsOf(read, planned, found.stored) : undefined;
   const began = monotonic();
   const { data, ...by } = await restorer.restore(planned, found, { onArtifact, beforeStart });

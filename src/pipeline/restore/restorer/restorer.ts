@@ -1,4 +1,4 @@
-// Who brings the data back: swarm-drill itself, or the user's own runbook. What differs between these two kinds of drills is here.
+// The two ways to restore a backup behind one interface: swarm-drill's own restore, and the user's runbook.
 import type { CheckedNeed } from '../../../drill/conditions.ts';
 import { effectiveRto, recoveryLimit } from '../../../drill/rto.ts';
 import type { ProofRow } from '../../../model/disaster.ts';
@@ -22,30 +22,30 @@ import { commandToStart } from '../runbook/start-services.ts';
 import type { FoundManifests } from '../../locate/find-manifests.ts';
 
 export interface FoundBackup extends FoundInStores {
-  /** What people bring to the manager before they follow the runbook: nothing without one. */
+  /** The files and values of `runbook.place`. Empty without a runbook. */
   readonly broughtAlong: BroughtAlong;
   /** Runs while the nodes start. */
   readonly manifestSearch?: Promise<FoundManifests>;
 }
 
 export interface Restorer {
-  /** Checks what only this way of a restore needs, before anything starts. */
+  /** Checks the requirements that are specific to this restorer, before anything starts. */
   readonly check: () => Promise<readonly CheckedNeed[]>;
   /** Returns the stacks with the external secrets and configs whose values the drill has to know. */
   readonly needingValues: (swarm: SwarmFile | undefined) => readonly StackFacts[];
   readonly readBroughtAlong: () => Promise<BroughtAlong>;
-  /** Prepares the empty swarm. @returns proof that it has nothing of what will be restored */
+  /** Prepares the empty swarm. @returns proof that it has none of the data that will be restored */
   readonly prepare: (session: Session, found: FoundBackup) => Promise<readonly ProofRow[]>;
-  readonly restore: (session: Session, found: FoundBackup, hooks: RestoreHooks) => Promise<BroughtBack>;
+  readonly restore: (session: Session, found: FoundBackup, hooks: RestoreHooks) => Promise<RestoreResult>;
 }
 
 export interface RestoreHooks {
   readonly onArtifact: OnArtifact;
-  /** Is awaited when the data is restored and the application is still held back. A runbook has no such moment. */
+  /** Runs after the restore, before the application starts. Not with a runbook, which starts the application itself. */
   readonly beforeStart?: ((session: Session) => Promise<void>) | undefined;
 }
 
-interface BroughtBack {
+interface RestoreResult {
   readonly data: RestoredData;
   readonly runbook?: FollowedRunbook;
 }
@@ -87,7 +87,7 @@ const byRunbook = (
     },
     needingValues: () => onlyNamed(stacks, drill),
     readBroughtAlong: () => readBroughtAlong(runbook.fields, options),
-    // The labels of the nodes are the business of the runbook, too.
+    // The runbook has to set the node labels itself.
     async prepare(session, found) {
       const rows = [...(await proveLost(session, found.stored)), ...(await proveNothingRuns(session))];
       servedTo.set(session.swarm, await serveBackups(session, found));

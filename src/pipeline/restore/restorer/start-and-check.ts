@@ -23,7 +23,7 @@ interface Options {
 
 /**
  * Starts the services, queries them, and runs the checks that only read. A failed check stops nothing.
- * @throws what keeps the services from starting
+ * @throws if the services don't start
  */
 export async function startAndCheck(
   read: ReadDrill,
@@ -31,14 +31,15 @@ export async function startAndCheck(
   { limit, onRemark }: Options,
 ): Promise<CheckResult[]> {
   const { session, found, isPartial } = filled;
-  // A command may write.
+  // `command` expectations are skipped, because they may change data.
   const drill = { ...read.drill, expect: read.drill.expect.filter((one) => !('command' in one)) };
   const selected = questionsOf(
     { ...read, drill },
     { ...session, leftOut: read.leftOut },
     found.stored,
   ).filter((question) => !isPartial || isAboutRestored(question, filled));
-  // A backup sidecar waits, although the drill runs it. The first service is the one that is queried, and the others share its network.
+  // A real restore does not start backup sidecars, although the drill does. An expectation queries its first
+  // service. The others only share that service's network.
   const waits = ({ fullName }: Question['services'][number]): boolean => session.leftOut.has(fullName);
   const questions = selected.flatMap(({ services, ...question }): Question[] => {
     const [queried] = services;
