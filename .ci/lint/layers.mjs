@@ -8,6 +8,8 @@ const MANIFEST = 'pipeline/verify/production/manifest';
 const FORMATS = 'pipeline/verify/application/formats';
 const REPORT = 'pipeline/report';
 const EVIDENCE_FORMAT = 'records/evidence/format';
+const STORED_JOURNALS = 'formats/journal';
+const STORED_RUNS = 'formats/runs';
 
 /** What knows neither compose files nor drill files. */
 const TOOLS = [...BASICS, 'lab/containers', 'lab/vault', 'databases', 'sources', 'swarm-backup', 'drill'];
@@ -39,7 +41,8 @@ const STEPS = [
 const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST, FORMATS];
 const BELOW_KINDS = [...BELOW_STEPS, ...STEPS];
 const KINDS = ['stored-backup', 'backup-job', 'scenario'].map((kind) => `drill-kinds/${kind}`);
-const BELOW_RECORDS = ['support', 'model', 'drill', REPORT];
+const BELOW_REPORT = ['support', 'model', 'drill', STORED_JOURNALS];
+const BELOW_RECORDS = [...BELOW_REPORT, REPORT, STORED_RUNS];
 
 /**
  * What a layer may import in addition to itself. `types` may be imported as types only.
@@ -74,7 +77,9 @@ const LIBRARY = {
   [TRENDS]: { may: ['support', 'model'] },
   [MANIFEST]: { may: ['support', 'model'] },
   [FORMATS]: { may: [...BASICS, 'lab/containers'] },
-  [REPORT]: { may: ['support', 'model', 'drill'] },
+  [STORED_JOURNALS]: { may: ['support', 'model', 'drill'], types: [REPORT] },
+  [REPORT]: { may: BELOW_REPORT },
+  [STORED_RUNS]: { may: [...BELOW_REPORT, REPORT], types: [EVIDENCE_FORMAT] },
   ...inOrder(STEPS, BELOW_STEPS),
 
   // No kind of drill imports another. What two of them share belongs in `pipeline/`.

@@ -44,7 +44,6 @@ export interface SlowAttempt {
 
 /** Phases without functions of the plan. In the others, what is in no step is the drill's own code. */
 export const HARNESS_PHASES: readonly Phase[] = ['plan', 'provision', 'first-response', 'teardown'];
-export const OWN_CODE = "the drill's own code";
 
 export type Mark =
   /** The disaster has taken hold, with proof: the recovery clock starts. */
@@ -63,7 +62,7 @@ export const Environment = z.object({
   images: z.array(
     z.object({ role: z.string(), reference: z.string(), digest: z.string(), source: z.string() }),
   ),
-  /** E.g. `swarm-drill 0.1.0, Node.js v24.21.0`. */
+  /** E.g. `swarm-drill 1.2.3, Node.js v24.21.0`. */
   tool: z.string(),
   /** Of this project's work tree, with `-dirty` if it has changes; `unknown` outside git. */
   commit: z.string(),
@@ -145,17 +144,18 @@ export const FailureFact = z.object({
   hint: z.string().optional(),
 });
 
-/** Of every journal that this program writes. A rename of an event or field needs a new version. */
-export const JOURNAL_VERSION = 3;
+/** Of every journal that this program writes. src/formats/README.md says which changes need a new version. */
+export const JOURNAL_VERSION = 4;
 
 /** `t` is seconds since the drill began, on the monotonic clock. */
 export type JournalEvent = { readonly t: number } & (
   | {
       readonly event: 'plan';
-      readonly journal: typeof JOURNAL_VERSION;
+      /** Its version. */
+      readonly journal: number;
       readonly name: string;
       readonly title: string;
-      /** The kind of failure, in plain words. A journal of an older program has none. */
+      /** The kind of failure, in plain words. Default: the title. */
       readonly failure?: string;
       readonly file: string;
       /** The drill's source text: its pass criteria, recorded before anything starts. */
@@ -170,10 +170,6 @@ export type JournalEvent = { readonly t: number } & (
       /** The command that runs this drill again with the same parameters. */
       readonly rerunCommand: string;
       readonly tags: readonly string[];
-      /** Set if the journal has only what is known to be harmless of other programs' words. That of an older program may have passwords and rows. */
-      readonly onlyHarmless?: true;
-      /** Set if the verdict names its basis. An older journal keeps the sentence that was signed. */
-      readonly namesBasis?: true;
       /** Set if the drill restores a backup that was stored before it: its artifacts are what was read. */
       readonly stored?: true;
       /** Set if the drill runs the user's own backup job on fixtures. */
@@ -218,7 +214,7 @@ export type JournalEvent = { readonly t: number } & (
     }
   | { readonly event: 'step-end'; readonly id: number; readonly error: string | null }
   | { readonly event: 'wait'; readonly step: number | null; readonly because: string }
-  /** A journal of an older program has none: its waits last until the next one, or the end of their step. */
+  /** Without it, a wait lasts until the next one, or the end of its step. */
   | { readonly event: 'wait-end'; readonly step: number | null; readonly because: string }
   /** A write of the workload that was acknowledged at `t`. Batches are one line. */
   | { readonly event: 'written'; readonly ids: readonly string[] }

@@ -78,8 +78,6 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
   journal.write({
     event: 'plan',
     journal: JOURNAL_VERSION,
-    onlyHarmless: true,
-    namesBasis: true,
     name,
     title,
     failure: plan.failure ?? title,

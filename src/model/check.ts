@@ -1,6 +1,7 @@
 // A check: a name, what a pass leaves open, and an observation that compares things and says how many.
 import { z } from 'zod';
 import type { Aspect } from './aspect.ts';
+import type { CheckKind } from './check-kinds.ts';
 import { Comparison } from './contents.ts';
 import { DataFact } from './data.ts';
 import { count, duration, type Fact } from './fact.ts';
@@ -135,23 +136,23 @@ export const CheckResult = z.object({
   /** The first differences, one a line; at most 50. */
   differences: z.array(z.string()),
   doesNotProve: z.string(),
-  definition: z
-    .string()
-    .optional()
-    .describe('SHA-256 of what the check is; absent in reports of older versions'),
+  definition: z.string().optional().describe('SHA-256 of what the check is'),
   excluded: z.array(z.object({ what: z.string(), count })).describe('what was there and not compared'),
   aspects: z.array(z.object({ aspect: z.string(), compared: count, mismatched: count })),
   comparison: Comparison.optional().describe('with production and earlier backups'),
   data: DataFact.optional().describe('how much of a database or volume was restored'),
   findings: z.array(FindingFact).optional().describe('of a check of the restored application'),
-  reasons: z
-    .array(Reason)
-    .optional()
-    .describe('what the texts of a built-in check say, as data; absent in reports of older versions'),
+  reasons: z.array(Reason).optional().describe('what the texts of a built-in check say, as data'),
   message: Message.optional().describe('the parts of `detail`, if it has a cause or advice'),
   seconds: duration,
 });
 export type CheckResult = Fact<typeof CheckResult>;
+
+/** Returns undefined for a check that only its name identifies, such as a drill's own. */
+export const kindOf = ({ kind }: Pick<CheckResult, 'kind'>) => kind as CheckKind | undefined;
+
+export const isOfKind = ({ kind }: Pick<CheckResult, 'kind'>, ...kinds: readonly CheckKind[]): boolean =>
+  kinds.some((one) => one === kind);
 
 /** Returns the detail of a failed check that has none of its own. */
 export function summariseDifferences({

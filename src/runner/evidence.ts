@@ -10,7 +10,7 @@ import type { SealRequest } from '../records/evidence/statement/build.ts';
 import { readSigningKey } from '../records/evidence/read-key.ts';
 import { describeOutsideTime } from '../records/evidence/time-stamp.ts';
 import { ownerOf } from '../lab/labels.ts';
-import { NOTHING_STARTED } from '../model/released-words.ts';
+import { NOTHING_STARTED } from '../formats/released-words.ts';
 import { recordRemoval } from '../records/nights/overview/retention.ts';
 import type { RunObserver } from '../records/nights/observer.ts';
 import { detectTrigger } from '../records/nights/trigger.ts';

@@ -4,12 +4,13 @@ import { contentsFile, readContents, type Remembered } from '../pipeline/verify/
 import { describeNewer } from '../pipeline/verify/trends/change-facts.ts';
 import type { BackupPlan, StoredBackup } from '../drill/stored-plan.ts';
 import type { Contents } from '../model/contents.ts';
-import { isOfKind, nameInLedger, type StoredCheck } from '../model/released-words.ts';
+import { nameInLedger, type StoredCheck } from '../formats/released-words.ts';
 import type { Report } from '../pipeline/report/schema.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { runCommand } from '../support/project.ts';
 import { EXIT } from '../terminal/exit-codes.ts';
+import { isOfKind } from '../model/check.ts';
 import type { Selection } from './select/selection.ts';
 import { type RunRequest, runDrills } from './run.ts';
 

@@ -27,7 +27,9 @@ export const minutes = (value: number): Seconds => seconds(value * 60);
 
 /** `61.234` becomes `1 min 1 s`, 900 `15 min`, a day `24 h`, and a month `30 d`. */
 export function formatSeconds(value: number): string {
-  if (Math.round(value * 10) < 600) return formatAsReleased(value);
+  if (value < 1) return `${Math.round(value * 1000)} ms`;
+  const tenths = Math.round(value * 10);
+  if (tenths < 600) return `${(tenths / 10).toFixed(1)} s`;
   const whole = Math.round(value);
   const [large, small] = whole < 3600 ? [MINUTE, SECOND] : whole < 172_800 ? [HOUR, MINUTE] : [DAY, HOUR];
   const rest = Math.floor((whole % large.seconds) / small.seconds);
@@ -38,16 +40,6 @@ const SECOND = { name: 's', seconds: 1 };
 const MINUTE = { name: 'min', seconds: 60 };
 const HOUR = { name: 'h', seconds: 3600 };
 const DAY = { name: 'd', seconds: 86_400 };
-
-/** `15 min 0.0 s`. Signed verdicts of 0.2.0 and earlier have this form, and `verify` derives them again. */
-export function formatAsReleased(value: number): string {
-  if (value < 1) return `${Math.round(value * 1000)} ms`;
-  const tenths = Math.round(value * 10);
-  if (tenths < 600) return `${(tenths / 10).toFixed(1)} s`;
-  if (tenths < 72_000) return `${Math.floor(tenths / 600)} min ${((tenths % 600) / 10).toFixed(1)} s`;
-  if (value < 172_800) return `${Math.floor(value / 3600)} h ${Math.floor((value % 3600) / 60)} min`;
-  return `${Math.floor(value / 86_400)} d ${Math.floor((value % 86_400) / 3600)} h`;
-}
 
 /** Returns a long time as people say it: `26 h`, `3 d` or `45 min`: at least two of a unit. */
 export function formatAge(value: number): string {

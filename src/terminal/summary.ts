@@ -21,7 +21,8 @@ import { REDACTED, REDACTED_NOTE, withoutDigests } from './redacted.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../pipeline/report/view/drill/production-view.ts';
 import type { Basis } from '../drill/verdict/basis.ts';
-import { countProblems, findDecidingUnproven } from '../drill/verdict/verdict.ts';
+import { countProblems } from '../drill/verdict/verdict.ts';
+import { findDecidingUnproven } from '../pipeline/report/verdict-facts.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(

@@ -4,8 +4,8 @@ import { judge } from '../drill/verdict/verdict.ts';
 import type { CheckResult } from '../model/check.ts';
 import { statusOf } from '../pipeline/report/check-status.ts';
 import type { Report } from '../pipeline/report/schema.ts';
-import { testsOwnBackup } from '../pipeline/report/view/drill/problems.ts';
 import { asReachedHere } from '../support/project.ts';
+import { verdictFactsOf } from '../pipeline/report/verdict-facts.ts';
 import { lineOfCheck, lineOfDrill } from './lines.ts';
 
 interface Test {
@@ -60,19 +60,10 @@ function testOf(file: string, report: Report, check: CheckResult): Test {
 
 /** What else the verdict depends on: an error that ended the drill, its objectives, the clean-up. */
 function testAround(file: string, report: Report): Test {
-  const { failure: ended, checks, cleanup, objectives, actual, damagedLines } = report;
+  const { failure: ended, checks } = report;
   const { verdict, reason } = judge({
-    objectives,
-    actual,
-    cleanup,
-    damagedLines,
-    basis: report.basis,
-    stored: testsOwnBackup(report),
+    ...verdictFactsOf(report),
     checks: checks.map((check) => ({ ...check, result: 'pass' })),
-    failures: ended ? [ended] : [],
-    disaster: report.marks.disaster !== null,
-    proof: report.disaster,
-    cutOff: report.complete ? null : 'before the end of the drill',
   });
   const line = lineOfDrill(report);
   if (verdict === 'recovered') return { name: AROUND, line, body: '' };

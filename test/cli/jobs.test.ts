@@ -260,8 +260,7 @@ test('the journal of a drill that died gets the reason, and keeps what was recor
   expect(completed).toBe(true);
   expect(await writeDrillReport(join(directory, 'total-loss'))).toMatchObject({
     verdict: 'inconclusive',
-    // The sample is a journal of an older release.
-    reason: 'the harness stopped in restore: the drill process was killed by SIGKILL',
+    failure: { phase: 'restore', blame: 'harness', reason: 'the drill process was killed by SIGKILL' },
     title: 'total loss: the ledger comes back from the off-site backup',
     damagedLines: 1,
     complete: false,

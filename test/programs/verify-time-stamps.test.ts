@@ -61,7 +61,7 @@ test('point 3: is not decided if the journal of one drill is of another version'
   const drills = [recoveredSample(), named(recoveredSample(), 'wiki')];
   const { directory } = await reports.addRun({ authority, live: true, drills });
   const journal = join(directory, 'wiki/journal.jsonl');
-  await writeFile(journal, (await readFile(journal, 'utf8')).replace('"journal":3', '"journal":99'));
+  await writeFile(journal, (await readFile(journal, 'utf8')).replace('"journal":4', '"journal":99'));
   const pinned = await pin(reports, { timeAuthority: readChain(authority.chain), now: Date.now() });
   expect(await pointOf(3, directory, pinned)).toMatchObject({
     outcomes: ['not shown'],

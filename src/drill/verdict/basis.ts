@@ -1,4 +1,4 @@
-// What a verdict rests on: what the restored data was compared with. `verify` derives these sentences again from old journals.
+// What a verdict rests on: what the restored data was compared with.
 import { z } from 'zod';
 import type { CheckResult } from '../../model/check.ts';
 import type { Fact } from '../../model/fact.ts';

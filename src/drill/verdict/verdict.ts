@@ -1,5 +1,5 @@
 // Decides a drill's verdict, and the one sentence that explains it, from recorded facts only.
-import { formatAsReleased, formatSeconds } from '../../support/clock.ts';
+import { formatSeconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import type { CheckResult } from '../../model/check.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -21,8 +21,7 @@ export interface VerdictFacts {
   readonly stored?: boolean;
   /** Whether it restored dumps alone. */
   readonly hasNoApplication?: boolean;
-  /** Undefined for a journal of 0.2.0 or earlier. */
-  readonly basis?: Basis | undefined;
+  readonly basis: Basis;
   readonly objectives: RecordedObjectives;
   readonly actual: Actual;
   readonly checks: readonly CheckResult[];
@@ -43,32 +42,38 @@ interface Objection {
   readonly reason: string;
   /** How many things are wrong, if the reason names the first of them. */
   readonly things: number;
+  /** The required check that is unproven, or the clean-up that has left something. */
+  readonly about?: CheckResult | 'cleanup';
 }
 const red = (reason: string, things = 1): Objection => ({ verdict: 'not-recovered', reason, things });
 const unclear = (reason: string): Objection => ({ verdict: 'inconclusive', reason, things: 1 });
 
-/** The reason for a journal of 0.2.0 or earlier keeps the wording that was signed, because `verify` derives it again. */
-const keepsOldWording = (basis: Basis | undefined): boolean => basis === undefined;
+const listObjections = (facts: VerdictFacts): Objection[] => [
+  ...ofFailures(facts),
+  ...ofFailedChecks(facts),
+  ...ofJournal(facts),
+  ...ofDisaster(facts),
+  ...ofProofGaps(facts),
+  ...ofObjectives(facts),
+  ...ofCleanup(facts),
+];
 
 /** Returns `recovered` if there is no objection. Of several objections the worst decides, then the first. */
 export function judge(facts: VerdictFacts): { verdict: Verdict; reason: string } {
-  const objections = [
-    ...ofFailures(facts),
-    ...ofFailedChecks(facts),
-    ...ofJournal(facts),
-    ...ofDisaster(facts),
-    ...ofProofGaps(facts),
-    ...ofObjectives(facts),
-    ...ofCleanup(facts),
-  ];
+  const objections = listObjections(facts);
   if (objections.length === 0)
     return { verdict: 'recovered', reason: recoveredReason(facts) + describeOpenEnd(facts) };
   const verdict = worstOf(objections.map((objection) => objection.verdict));
   const worst = objections.filter((objection) => objection.verdict === verdict);
   const others = worst.reduce((sum, { things }) => sum + things, -1);
-  const rest = keepsOldWording(facts.basis) ? `${others} more` : count(others, 'more problem');
-  const more = verdict === 'not-recovered' && others > 0 ? ` (and ${rest})` : '';
+  const more = verdict === 'not-recovered' && others > 0 ? ` (and ${count(others, 'more problem')})` : '';
   return { verdict, reason: `${worst[0]?.reason}${more}` };
+}
+
+/** Returns the unproven required check or the clean-up, if it is the reason of an inconclusive verdict. */
+export function findDeciding(facts: VerdictFacts): Objection['about'] {
+  const objections = listObjections(facts);
+  return objections.every(({ verdict }) => verdict === 'inconclusive') ? objections[0]?.about : undefined;
 }
 
 /** Returns the worst verdict: not recovered, then inconclusive, then recovered. No verdict at all is inconclusive. */
@@ -80,18 +85,15 @@ export function worstOf(verdicts: readonly Verdict[]): Verdict {
 const EXIT_CODES = { recovered: 0, 'not-recovered': 1, inconclusive: 2 } as const;
 export const exitCode = (verdict: Verdict): 0 | 1 | 2 => EXIT_CODES[verdict];
 
-const ofFailures = ({ failures, basis, stored = false }: VerdictFacts): Objection[] =>
+const ofFailures = ({ failures, stored = false }: VerdictFacts): Objection[] =>
   failures.map(({ phase, blame, reason }) => {
     if (blame === 'finding') return red(stored ? reason : `${phase} failed: ${reason}`);
     // A drill in this phase has done nothing yet: its reason says all.
     if (phase === 'plan' || stored) return unclear(reason);
-    const what = keepsOldWording(basis)
-      ? `the harness stopped in ${phase}`
-      : `the drill could not finish its ${phase} phase`;
-    return unclear(`${what}: ${reason}`);
+    return unclear(`the drill could not finish its ${phase} phase: ${reason}`);
   });
 
-/** A test suite has its output below the first line. Other reasons stay whole: `verify` derives those of earlier releases again. */
+/** A test suite has its output below the first line. */
 const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =>
   checks
     .filter((check) => check.result === 'fail')
@@ -111,40 +113,28 @@ export function countProblems({ kind, differences, mismatched }: CheckResult, is
   return kind?.startsWith('baseline-') ? differences.length : mismatched;
 }
 
-type Format = typeof formatSeconds;
-
-const formatOf = ({ basis }: VerdictFacts): Format =>
-  keepsOldWording(basis) ? formatAsReleased : formatSeconds;
-
 function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
-  const format = formatOf(facts);
   // An old backup fails its check and misses the RPO, which is one problem. The same holds for a slow restore of a part and the RTO.
   const isCounted = (objective: string): boolean =>
-    !keepsOldWording(facts.basis) &&
     facts.checks.some(
       ({ kind, result }) =>
         kind === (objective === 'RPO' ? 'backup-recent' : 'whole-in-time') && result === 'fail',
     );
-  for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts, format))
+  for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts))
     if (measured === null)
-      yield unclear(
-        `${objective} of ${plain(asked, format)} ${keepsOldWording(facts.basis) ? 'is open' : 'could not be checked'}: ${name} was ${words}`,
-      );
+      yield unclear(`${objective} of ${plain(asked)} could not be checked: ${name} was ${words}`);
     else if (isMissed)
       yield red(
-        `${objective} missed: ${name} is ${words}, ${plain(asked, format)} allowed`,
+        `${objective} missed: ${name} is ${words}, ${plain(asked)} allowed`,
         isCounted(objective) ? 0 : 1,
       );
 }
 
 /** Returns the objectives that were set, each with what was measured. A lower bound of the RPA meets no RPO, however small it is. */
-export function listObjectives(
-  { objectives, actual }: Pick<VerdictFacts, 'objectives' | 'actual'>,
-  format: Format = formatSeconds,
-) {
+export function listObjectives({ objectives, actual }: Pick<VerdictFacts, 'objectives' | 'actual'>) {
   const { rtaSeconds: rta, rpaSeconds: rpa, rpaIsLowerBound } = actual;
   const unmeasured = 'not measured';
-  const time = rta === null ? unmeasured : format(rta);
+  const time = rta === null ? unmeasured : formatSeconds(rta);
   return [
     { objective: 'RTO', asked: objectives.rtoSeconds, name: 'RTA', measured: rta, words: time },
     {
@@ -152,7 +142,7 @@ export function listObjectives(
       asked: objectives.rpoSeconds,
       name: 'RPA',
       measured: rpa,
-      words: formatRpa(actual, unmeasured, format),
+      words: formatRpa(actual, unmeasured),
     },
   ].flatMap(({ asked, ...one }) => {
     if (asked === null) return [];
@@ -162,65 +152,39 @@ export function listObjectives(
 }
 
 /** Formats an objective as it was set: `90 s`. */
-const plain = (seconds: number, format: Format): string =>
-  Number.isInteger(seconds) && seconds < 600 ? `${seconds} s` : format(seconds);
+const plain = (seconds: number): string =>
+  Number.isInteger(seconds) && seconds < 600 ? `${seconds} s` : formatSeconds(seconds);
 
-function* ofJournal({ cutOff, damagedLines, basis }: VerdictFacts): Generator<Objection> {
-  if (cutOff !== null)
-    yield unclear(`${keepsOldWording(basis) ? '' : 'the drill did not finish: '}the journal stops ${cutOff}`);
+function* ofJournal({ cutOff, damagedLines }: VerdictFacts): Generator<Objection> {
+  if (cutOff !== null) yield unclear(`the drill did not finish: the journal stops ${cutOff}`);
   if (damagedLines > 0) yield unclear(`${count(damagedLines, 'line')} of the journal can't be read`);
 }
 
 export const NO_DISASTER = 'the simulated failure did not take effect';
 
-function* ofDisaster({ disaster, proof, basis }: VerdictFacts): Generator<Objection> {
-  const problem = keepsOldWording(basis) ? 'the disaster did not take hold' : NO_DISASTER;
+function* ofDisaster({ disaster, proof }: VerdictFacts): Generator<Objection> {
   const unharmed = proof.filter((row) => row.after === row.before);
-  if (!disaster) yield unclear(`${problem}: it was never reached`);
-  else if (proof.length === 0) yield unclear(`${problem}: there is no proof of it`);
+  if (!disaster) yield unclear(`${NO_DISASTER}: it was never reached`);
+  else if (proof.length === 0) yield unclear(`${NO_DISASTER}: there is no proof of it`);
   else if (unharmed[0])
     yield unclear(
-      `${problem}: ${unharmed.length} of ${proof.length} objects are unchanged, first ${unharmed[0].what}`,
+      `${NO_DISASTER}: ${unharmed.length} of ${proof.length} objects are unchanged, first ${unharmed[0].what}`,
     );
 }
 
-function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generator<Objection> {
-  if (checks.length === 0)
-    yield unclear(keepsOldWording(basis) ? 'no check has run to its end' : 'no check finished');
+function* ofProofGaps({ checks }: VerdictFacts): Generator<Objection> {
+  if (checks.length === 0) yield unclear('no check finished');
   for (const check of checks)
     if (check.required && check.result === 'unproven')
-      yield unclear(
-        stored && keepsOldWording(basis)
-          ? `not proven that ${check.name}: ${check.detail}`
-          : describeUnproven(check),
-      );
+      yield { ...unclear(`required check "${check.name}" is unproven: ${check.detail}`), about: check };
 }
 
-/** Returns the unproven required check that `judge` gave as its reason, if it gave one. */
-export const findDecidingUnproven = ({
-  checks,
-  reason,
-}: Pick<VerdictFacts, 'checks'> & { readonly reason: string }): CheckResult | undefined =>
-  checks.find((check) => describeUnproven(check) === reason);
-
-const describeUnproven = ({ name, detail }: CheckResult): string =>
-  `required check "${name}" is unproven: ${detail}`;
-
-function describeLeaked(leaked: readonly string[], basis: Basis | undefined): string {
-  if (keepsOldWording(basis)) return `clean-up left ${count(leaked.length, 'object')}, first ${leaked[0]}`;
-  return `the clean-up could not remove ${leaked[0]}${leaked.length > 1 ? ` and ${count(leaked.length - 1, 'other Docker object')}` : ''} from the lab`;
+function* ofCleanup({ cleanup }: VerdictFacts): Generator<Objection> {
+  const [first, ...others] = cleanup?.leaked ?? [];
+  if (first === undefined || cleanup?.shellCommand !== undefined) return;
+  const more = others.length > 0 ? ` and ${count(others.length, 'other Docker object')}` : '';
+  yield { ...unclear(`the clean-up could not remove ${first}${more} from the lab`), about: 'cleanup' };
 }
-
-type CleanupFacts = Pick<VerdictFacts, 'cleanup' | 'basis'>;
-
-const ofCleanup = ({ cleanup, basis }: CleanupFacts): Objection[] =>
-  cleanup && cleanup.leaked.length > 0 && cleanup.shellCommand === undefined
-    ? [unclear(describeLeaked(cleanup.leaked, basis))]
-    : [];
-
-/** Whether `judge` gave the leftovers of the clean-up as its reason. It does so only if nothing else is wrong. */
-export const isDecidedByCleanup = (judged: CleanupFacts & { readonly reason: string }): boolean =>
-  ofCleanup(judged).some(({ reason }) => reason === judged.reason);
 
 function recoveredReason(facts: VerdictFacts): string {
   const {
@@ -229,10 +193,9 @@ function recoveredReason(facts: VerdictFacts): string {
     checks,
     basis,
   } = facts;
-  const format = formatOf(facts);
   const { rtaSeconds, lostWrites, lostBeforeBackup, acknowledgedWrites } = actual;
-  const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds, format)} allowed`;
-  const time = rtaSeconds === null ? 'recovered' : `recovered in ${format(rtaSeconds)}${allowed}`;
+  const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds)} allowed`;
+  const time = rtaSeconds === null ? 'recovered' : `recovered in ${formatSeconds(rtaSeconds)}${allowed}`;
   const when = lostBeforeBackup === 0 ? ', all from after the backup began' : '';
   const passed = `${count(checks.filter((check) => check.result === 'pass').length, 'check')} passed`;
   const writes =
@@ -242,19 +205,19 @@ function recoveredReason(facts: VerdictFacts): string {
         ? 'no acknowledged write lost'
         : `${lostWrites === acknowledgedWrites ? 'all ' : ''}${count(lostWrites, 'acknowledged write')} lost${when}`;
   // Those writes are made to be lost: they show that the data came from the backup.
-  if (basis && lostWrites && lostBeforeBackup === 0) {
+  if (lostWrites && lostBeforeBackup === 0) {
     // A stored backup is older than every write of the drill, so the writes say nothing about it.
     const result = basis.subjects ? passed : 'every write from before the backup was restored';
     return `${time}; ${result}; ${describeBasis(basis)}`;
   }
   const limit = facts.hasNoApplication ? '; no application was tested' : '';
-  return `${time}; ${writes}${limit}${basis ? `; ${describeBasis(basis)}` : ''}`;
+  return `${time}; ${writes}${limit}; ${describeBasis(basis)}`;
 }
 
 /** Fixtures and production's counts show a cut in any dump. */
 function describeOpenEnd({ checks, basis }: VerdictFacts): string {
   const isCompared =
-    basis?.comparedWith === 'fixtures' || (basis?.comparedWith === 'production' && !basis.isPartial);
+    basis.comparedWith === 'fixtures' || (basis.comparedWith === 'production' && !basis.isPartial);
   const isOpen = checks.some(({ reasons = [] }) => reasons.some(({ code }) => code === 'dump-has-no-end'));
   return isOpen && !isCompared ? '; the dump marks no end, so a cut between statements cannot be seen' : '';
 }

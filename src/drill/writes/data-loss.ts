@@ -15,10 +15,9 @@ export interface DataLoss {
 export function formatRpa(
   { rpaSeconds, rpaIsLowerBound, lostWrites, acknowledgedWrites }: DataLoss,
   unmeasured: string,
-  format = formatSeconds,
 ): string {
   if (rpaSeconds === null) return unmeasured;
-  const time = rpaSeconds === 0 ? '0 s' : format(rpaSeconds);
+  const time = rpaSeconds === 0 ? '0 s' : formatSeconds(rpaSeconds);
   if (!rpaIsLowerBound) return time;
   return lostWrites === acknowledgedWrites ? `everything lost, at least ${time}` : `at least ${time}`;
 }

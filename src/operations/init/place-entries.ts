@@ -1,6 +1,6 @@
 // Proposes the entry of `restore` for one volume or directory.
 import { posix } from 'node:path';
-import { NOTHING_IN_BACKUP } from '../../model/released-words.ts';
+import { NOTHING_IN_BACKUP } from '../../formats/released-words.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { databaseOfKind } from '../../databases/recognise.ts';
 import { likelyEntry, nameInDrill } from '../../pipeline/locate/origins/missing-entries.ts';

@@ -6,7 +6,7 @@ import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
 import { helpersOf } from '../../project/drill-file/targets.ts';
 import { sessionOn, startAndCheck } from '../../drill-kinds/real-restore.ts';
-import { NOTHING_IN_BACKUP } from '../../model/released-words.ts';
+import { NOTHING_IN_BACKUP } from '../../formats/released-words.ts';
 import { orAborted } from '../../support/abort.ts';
 import { minutes, monotonic, utcNow } from '../../support/clock.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';

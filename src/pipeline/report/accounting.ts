@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Accounting, ACCOUNTING_FILE } from '../../model/accounting.ts';
 import { parseLoosely } from '../../support/parse-loosely.ts';
 
-/** Returns undefined for a run without stored backups, one of an earlier release, and a damaged file, which `verify` names. */
+/** Returns undefined for a run without this file, and for a damaged file, which `verify` names. */
 export function readAccounting(runDir: string): Accounting | undefined {
   const file = join(runDir, ACCOUNTING_FILE);
   return existsSync(file) ? Accounting.safeParse(parseLoosely(readFileSync(file, 'utf8'))).data : undefined;

@@ -3,14 +3,16 @@ import type { JournalEvent } from '../../drill/events.ts';
 import { judge } from '../../drill/verdict/verdict.ts';
 import type { Fact } from '../../model/fact.ts';
 import { measureAvailability } from './measure/availability.ts';
-import { selectEvents, selectFacts } from './journal-reader.ts';
+import { selectEvents, selectFacts } from '../../drill/journal-reader.ts';
 import { findMarks, measureActuals, measurePauses } from './measure/actuals.ts';
 import { nameCauses } from './measure/name-causes.ts';
 import type { Report, Step } from './schema.ts';
 import { measureOthers } from './measure/side-by-side.ts';
-import { buildTimeline, UNFINISHED } from './measure/timeline.ts';
+import { buildTimeline } from './measure/timeline.ts';
 import { roundToThousandths } from '../../support/clock.ts';
 import { findBasis } from '../../drill/verdict/basis.ts';
+import { asStoredReport } from '../../formats/journal/stored-reports.ts';
+import { UNFINISHED } from '../../formats/released-words.ts';
 
 /** What is known about a drill from outside its journal. */
 interface ReportContext {
@@ -21,6 +23,7 @@ interface ReportContext {
   readonly damagedLines?: number;
 }
 
+/** Returns what report.json has. */
 export function buildReport(events: readonly JournalEvent[], around: ReportContext = {}): Report {
   const { name = 'unknown', at = new Date(0).toISOString(), damagedLines = 0 } = around;
   const plan = selectEvents(events, 'plan')[0];
@@ -38,7 +41,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const objectives = plan?.objectives ?? { rtoSeconds: null, rpoSeconds: null };
   const checks = selectEvents(events, 'check').map(({ check }) => check);
   const production = selectFacts(events, 'production').at(-1);
-  const basis = plan?.namesBasis && findBasis(checks, plan.stored === true, production?.nodesWithoutManifest);
+  const basis = findBasis(checks, plan?.stored === true, production?.nodesWithoutManifest);
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
@@ -60,6 +63,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
 
   const report: Fact<typeof Report> = {
     schema: 'swarm-drill/report@2',
+    ...(plan && { journal: plan.journal }),
     name: plan?.name ?? name,
     title: plan?.title ?? name,
     failureClass: plan?.failure ?? plan?.title ?? name,
@@ -77,7 +81,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
       cutOff: end ? null : describeCutOff(steps),
       damagedLines,
     }),
-    ...(basis && { basis }),
+    ...(plan && { basis }),
     ...(production && { production }),
     startedAt: utcAt(0),
     endedAt: end?.at ?? utcAt(total),
@@ -140,7 +144,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     cleanup,
   };
   // A report is plain data that shares nothing with its journal.
-  return structuredClone(report) as Report;
+  return asStoredReport(structuredClone(report) as Report, events);
 }
 
 /** Returns where the journal ends, e.g. `in restore, in the step "pg_restore"`. */

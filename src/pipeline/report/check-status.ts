@@ -1,6 +1,5 @@
 // How every output names and counts check results. "Not checked" is stored as `unproven` with `notChecked`, and shown separately.
-import type { CheckResult } from '../../model/check.ts';
-import { isOfKind } from '../../model/released-words.ts';
+import { type CheckResult, isOfKind } from '../../model/check.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 
 export type CheckStatus = CheckResult['result'] | 'not checked';

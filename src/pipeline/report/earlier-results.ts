@@ -19,7 +19,7 @@ const Stored = z.object({ schema: z.literal(SCHEMA), drills: z.record(z.string()
 /** By the name of the drill, oldest first. */
 export type EarlierResults = ReadonlyMap<string, readonly EarlierResult[]>;
 
-/** Returns none for a first run, a run of an earlier release, and a damaged file, which `verify` names. */
+/** Returns none for a run without this file, and for a damaged file, which `verify` names. */
 export function readEarlierResults(runDir: string): EarlierResults {
   const file = join(runDir, FILE);
   const stored = existsSync(file) ? Stored.safeParse(parseLoosely(readFileSync(file, 'utf8'))) : undefined;

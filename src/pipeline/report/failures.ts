@@ -73,7 +73,6 @@ function buildRow(report: Report): FailureRow {
 export function countChecks(checks: Report['checks']): FailureRow['checks'] {
   const count = (wanted: string): number => checks.filter(({ result }) => result === wanted).length;
   const notChecked = countStatus(checks, 'not checked');
-  // `verify` rebuilds run.json of older versions byte by byte, so a zero is left out.
   return {
     passed: count('pass'),
     failed: count('fail'),

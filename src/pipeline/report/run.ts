@@ -1,5 +1,6 @@
 // Builds a run from its drills: its verdict is the worst of theirs, its duration is from the first start to the last end.
 import { exitCode, worstOf } from '../../drill/verdict/verdict.ts';
+import { asStoredRun } from '../../formats/journal/stored-reports.ts';
 import { measureConcurrency } from './concurrency.ts';
 import { buildFailures } from './failures.ts';
 import { buildMatrices } from './matrix.ts';
@@ -11,7 +12,7 @@ export function buildRun(reports: readonly Report[]): Run {
   const drills = reports.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt));
   const verdict = worstOf(drills.map((report) => report.verdict));
   const epoch = new Date(0).toISOString();
-  return {
+  return asStoredRun({
     schema: 'swarm-drill/run@2',
     startedAt: drills[0]?.startedAt ?? epoch,
     endedAt: drills.reduce((last, report) => (report.endedAt > last ? report.endedAt : last), epoch),
@@ -22,5 +23,5 @@ export function buildRun(reports: readonly Report[]): Run {
     failures: buildFailures(drills),
     matrix: buildMatrices(drills),
     drills,
-  };
+  });
 }

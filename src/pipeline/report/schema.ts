@@ -95,7 +95,7 @@ const TopologyNode = z.object({
   name: z.string(),
   role: z.enum(['manager', 'worker']),
   address: z.string(),
-  engine: z.string().optional().describe('version of its engine; absent in reports of older versions'),
+  engine: z.string().optional().describe('version of its engine'),
   leader: z.boolean(),
   state: z.string(),
   labels: z.record(z.string(), z.string()),
@@ -126,14 +126,16 @@ const othersDuringRecovery = z
 
 export const Report = z.object({
   schema: z.literal('swarm-drill/report@2'),
+  journal: z
+    .int()
+    .optional()
+    .describe('version of the journal; absent if that is 3, or if the journal has no plan'),
   name: z.string(),
   title: z.string(),
   failureClass: z.string().describe('the kind of failure; drills of one kind are compared in run.json'),
   verdict: Verdict,
-  reason: z.string().describe('one sentence'),
-  basis: Basis.optional().describe(
-    'what the restored data was compared with; absent in reports of older versions',
-  ),
+  reason: z.string().describe('one sentence for people; it may be reworded'),
+  basis: Basis.optional().describe('what the restored data was compared with, if the journal records it'),
   production: ProductionFact.optional().describe(
     'set if a stored backup was restored and searched for manifests',
   ),

@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { JOURNAL_VERSION, type JournalEvent } from '../../drill/events.ts';
 import type { Approval } from '../../model/approval.ts';
 import { runNameAt } from '../../support/clock.ts';
 import { reasonOf, usage } from '../../support/errors.ts';
@@ -12,9 +11,11 @@ import { readAccounting } from './accounting.ts';
 import { readEarlierResults } from './earlier-results.ts';
 import { FAILURE_PAGES } from './failures.ts';
 import { renderFailure, renderIndex, renderReport, type RunContext } from './html.ts';
-import { parseJournal, selectEvents } from './journal-reader.ts';
+import { parseJournal } from '../../drill/journal-reader.ts';
+import { withoutSecrets } from '../../formats/journal/secrets.ts';
+import { upgradeReport, upgradeRun } from '../../formats/journal/upgrade.ts';
+import { requireReadableVersion } from '../../formats/journal/versions.ts';
 import { renderJunit } from './junit.ts';
-import { cleanJournal } from './published/journal.ts';
 import { buildReadableReport, reportUnreadable } from './readable-report.ts';
 import { buildRun } from './run.ts';
 import type { Report, Run } from './schema.ts';
@@ -23,10 +24,12 @@ export const JOURNAL_FILE = 'journal.jsonl';
 const RUN_HINT = 'Pass the directory of a run, e.g. reports/latest.';
 
 /**
- * Builds the report of the journal in `dir`, and writes nothing. Passwords and rows in the journal of an older release are left out.
+ * Builds the report of the journal in `dir`, and writes nothing.
  * @throws DrillError `usage` when `dir` contains no journal, or one of another version
  */
-export async function readDrillReport(dir: string): Promise<Report> {
+export const readDrillReport = async (dir: string): Promise<Report> => upgradeReport(await buildFrom(dir));
+
+async function buildFrom(dir: string): Promise<Report> {
   const journal = path.join(dir, JOURNAL_FILE);
   const name = path.basename(path.resolve(dir));
   let text: string;
@@ -40,8 +43,8 @@ export async function readDrillReport(dir: string): Promise<Report> {
       );
     return reportUnreadable(`${JOURNAL_FILE} can't be read: ${reasonOf(error)}`, { name });
   }
-  const { events, damagedLines } = parseJournal(cleanJournal(text)?.text ?? text);
-  requireVersion(events, journal);
+  const { events, damagedLines } = parseJournal(withoutSecrets(text));
+  requireReadableVersion(events, journal);
   const at = (await stat(journal)).mtime.toISOString();
   return buildReadableReport(events, { name, at, damagedLines });
 }
@@ -57,10 +60,19 @@ export async function writeDrillReport(
   approval?: Approval | null,
   run?: string | null,
 ): Promise<Report> {
-  const report = await readDrillReport(dir);
+  return upgradeReport(await writeDrillFiles(dir, approval, run));
+}
+
+/** Returns what report.json has. */
+async function writeDrillFiles(
+  dir: string,
+  approval?: Approval | null,
+  run?: string | null,
+): Promise<Report> {
+  const report = await buildFrom(dir);
   await writeAtomically(path.join(dir, 'report.json'), toJson(report));
   const named = run === undefined ? path.basename(path.dirname(await realpath(dir))) : run;
-  await writeAtomically(path.join(dir, 'report.html'), renderReport(report, approval, named));
+  await writeAtomically(path.join(dir, 'report.html'), renderReport(upgradeReport(report), approval, named));
   return report;
 }
 
@@ -77,9 +89,10 @@ export async function readRunReport(runDir: string): Promise<Run> {
  */
 export async function writeRunReport(runDir: string, approval?: Approval | null): Promise<Run> {
   const drills = requireDrills(runDir);
-  const run = buildRun(await Promise.all(drills.map((drill) => writeDrillReport(drill, approval))));
+  const stored = buildRun(await Promise.all(drills.map((drill) => writeDrillFiles(drill, approval))));
+  const run = upgradeRun(stored);
   const target = await realpath(runDir);
-  await writeAtomically(path.join(runDir, 'run.json'), toJson(run));
+  await writeAtomically(path.join(runDir, 'run.json'), toJson(stored));
   const context = readRunContext(runDir, approval);
   await writeAtomically(path.join(runDir, 'index.html'), renderIndex(run, path.basename(target), context));
   await writeFailurePages(run, runDir, path.basename(target), context);
@@ -101,18 +114,6 @@ async function writeFailurePages(run: Run, runDir: string, name: string, context
   await mkdir(path.join(runDir, FAILURE_PAGES));
   for (const failure of run.failures)
     await writeAtomically(path.join(runDir, failure.page), renderFailure(failure, run, name, context));
-}
-
-/** Reports are only right for the journal version that this program writes: other versions name phases and fields differently. */
-function requireVersion(events: readonly JournalEvent[], file: string): void {
-  const version = selectEvents(events, 'plan')[0]?.journal ?? JOURNAL_VERSION;
-  if (version !== JOURNAL_VERSION)
-    throw usage(
-      `${file}: the journal is in format ${version}, but this swarm-drill reads only format ${JOURNAL_VERSION}`,
-      version > JOURNAL_VERSION
-        ? 'A newer swarm-drill wrote this journal. Upgrade swarm-drill, and repeat this command.'
-        : 'An older swarm-drill wrote this journal. Rebuild the report with that older release, or run the drill again.',
-    );
 }
 
 /** Returns the directories of the drills in `runDir`. @throws DrillError `usage` if there are none */

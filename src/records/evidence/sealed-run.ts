@@ -2,12 +2,12 @@
 import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { cleanJournals, reportOf } from '../../pipeline/report/published/run.ts';
-import { buildRun } from '../../pipeline/report/run.ts';
 import { Run } from '../../pipeline/report/schema.ts';
 import { parseLedger, readLedger } from '../history/ledger.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { parseFile } from '../../support/parse-file.ts';
+import { upgradeRun } from '../../formats/journal/upgrade.ts';
+import { filterRun } from '../../formats/runs/secrets.ts';
 import { BUNDLE_FILE, PLAN_FILE, STATEMENT_FILE } from './format/files.ts';
 import { isEnd } from './format/ledger.ts';
 import { digestsOf, readRun, requireReadable } from './format/run.ts';
@@ -41,7 +41,7 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
   }
   const file = join(directory, RUN_FILE);
   const text = await readFile(file, 'utf8');
-  const report = parseFile(file, () => Run.parse(JSON.parse(text)));
+  const report = parseFile(file, () => upgradeRun(Run.parse(JSON.parse(text))));
   const expected = digestsOf(statement, attestations);
   const present = new Map(hashFiles(path).map(({ name, digest }) => [name, digest.sha256]));
   const changed = [...new Set([...expected.keys(), ...present.keys()])].filter(
@@ -64,12 +64,5 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
   );
 }
 
-/** Returns the report of a run as it may be shown: that of an older release is built again, without the passwords and rows in its journals. */
-export function readShownReport({ path, report }: SealedRun): Run {
-  const journals = cleanJournals(path);
-  const drills = report.drills.map((drill) => {
-    const journal = journals.get(drill.name);
-    return journal?.found.length ? reportOf(journal.text, drill.name) : drill;
-  });
-  return drills.every((drill, index) => drill === report.drills[index]) ? report : buildRun(drills);
-}
+/** Returns the report of a run as it may be shown: without the passwords and rows that its journals may have. */
+export const readShownReport = ({ path, report }: SealedRun): Run => filterRun(path, report) ?? report;

@@ -3,21 +3,15 @@
 import { join } from 'node:path';
 import { listClosed } from '../evidence/format/closings.ts';
 import { FILES_HERE } from '../evidence/format/files.ts';
-import { listHarmlessRuns } from '../evidence/format/harmless-runs.ts';
-import type {
-  DrillResult,
-  EndEntry,
-  LedgerEntry,
-  MergeEntry,
-  StartEntry,
-} from '../evidence/format/ledger.ts';
+import type { EndEntry, LedgerEntry, MergeEntry, StartEntry } from '../evidence/format/ledger.ts';
 import { laterName, listRenames } from '../evidence/format/renames.ts';
-import { NOTHING_STARTED } from '../../model/released-words.ts';
+import { NOTHING_STARTED } from '../../formats/released-words.ts';
 import { groupBy, iterate } from '../../support/backports/backports.ts';
 import { findBreaks, parseEntry, parseLedger, readLedgerText, wholeLines } from './ledger.ts';
 import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
 import { isVisible, ownerIsAlive } from '../../support/owner.ts';
+import { loadShownReasons } from '../../formats/runs/ledger-reasons.ts';
 import { type PastResult, type PastRun, type RunState, runWithoutEnd } from './past-run.ts';
 
 export type History = Awaited<ReturnType<typeof readHistory>>;
@@ -84,7 +78,7 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     removals.get(directory)?.reason.startsWith(NOTHING_STARTED) ?? false;
   const describeRemoval = (directory: string): string | null => {
     const reason = removals.get(directory)?.reason ?? null;
-    return reason !== null && filter && olderRuns.has(directory) ? filter.shownRemoval(reason) : reason;
+    return reason && shown.ofRemoval(directory, reason);
   };
   const describeLater = (directory: string) => ({
     removed: describeRemoval(directory),
@@ -99,7 +93,7 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
       const drill = today(one.drill);
       return {
         ...one,
-        reason: shown(directory, one),
+        reason: shown.ofResult(directory, join(reports, directory), one),
         ...(drill !== one.drill && { drill, then: one.drill }),
       };
     });
@@ -153,21 +147,8 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     started.filter(({ run, directory }) => !ends.has(run) && !removals.has(directory)),
     reports,
   );
-  const harmless = listHarmlessRuns(entries);
-  const harmlessIds = new Set(started.flatMap(({ run, onlyHarmless }) => (onlyHarmless ? run : [])));
-  const olderRuns = new Set(
-    started.flatMap(({ directory, onlyHarmless }) => (onlyHarmless ? [] : directory)),
-  );
-  const needsFilter =
-    [...olderRuns].some(isWithdrawn) ||
-    [...ends].some(([run, index]) => !harmlessIds.has(run) && NOT_RECOVERED.test(lines[index] ?? '')) ||
-    [...unpushed.values(), ...entries.filter(({ event }) => event === 'merge')].some(
-      ({ directory }) => !harmless.has(directory),
-    );
-  // The filter takes long to load, and only a ledger with failed runs of an older release needs it.
-  const filter = needsFilter ? await import('../../pipeline/report/published/run.ts') : undefined;
-  const shown = (directory: string, result: DrillResult): string =>
-    filter && !harmless.has(directory) ? filter.shownReason(join(reports, directory), result) : result.reason;
+  const failed = [...ends].flatMap(([run, index]) => (NOT_RECOVERED.test(lines[index] ?? '') ? run : []));
+  const shown = await loadShownReasons([...entries, ...unpushed.values()], failed);
   const withStart = new Set(started.map(({ run }) => run));
   // Merged from other machines, or the start could not be written, or is damaged.
   const others = [

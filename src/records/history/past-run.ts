@@ -7,6 +7,7 @@ import type { AttestationRole } from '../../model/approval.ts';
 import type { DrillResult, EndEntry } from '../evidence/format/ledger.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import { upgradeReport } from '../../formats/journal/upgrade.ts';
 
 /** `running`: on this machine, now. `withdrawn`: the request was wrong, so that nothing was started. */
 export type RunState = 'ended' | 'running' | 'did not end' | 'withdrawn';
@@ -79,7 +80,8 @@ export async function readReport(
 ): Promise<Report | undefined> {
   const file = join(reports, run.directory, result.then ?? result.drill, 'report.json');
   const text = await readFile(file, 'utf8').catch(() => '');
-  return parseLoosely(text) as Report | undefined;
+  const report = parseLoosely(text) as Report | undefined;
+  return Array.isArray(report?.checks) ? upgradeReport(report) : report;
 }
 
 /** Runs whose drills count: a run that was merged counts through the merged one, and a withdrawn one ran none. */

@@ -14,8 +14,8 @@ export async function readOlderRuns(reports: string, known: ReadonlySet<string>)
     .filter((entry) => entry.isDirectory() && RUN_NAME.test(entry.name) && !known.has(entry.name))
     .map(({ name }) => parseRun(join(reports, name, 'run.json'), name) ?? describeUnended(name));
   if (runs.every(({ verdict }) => verdict === null || verdict === 'recovered')) return runs;
-  // No ledger says which release wrote them.
-  const { shownReason } = await import('../../pipeline/report/published/run.ts');
+  // No ledger says that their reasons are free of secrets.
+  const { shownReason } = await import('../../formats/runs/secrets.ts');
   return runs.map((run) => ({
     ...run,
     drills: run.drills.map((one) => ({ ...one, reason: shownReason(join(reports, run.directory), one) })),

@@ -9,7 +9,7 @@ import { appendEntry } from '../evidence/ledger/append.ts';
 import { LEDGER_FILE } from '../evidence/format/files.ts';
 import type { NewEntry } from '../evidence/format/ledger.ts';
 import { readSigningKey } from '../evidence/read-key.ts';
-import { NOTHING_STARTED } from '../../model/released-words.ts';
+import { NOTHING_STARTED } from '../../formats/released-words.ts';
 import { salvageRecipients } from './notify/load.ts';
 import { failedMessage } from './notify/message.ts';
 import { runNameAt } from '../../support/clock.ts';

@@ -15,6 +15,7 @@ export function shopNight(result: CheckResult['result'] = 'pass'): JournalEvent[
   const differences = result === 'fail' ? ['uploads: all pictures are gone'] : [];
   const compared = {
     ...check,
+    kind: undefined,
     name: `uploads: nothing is missing compared with earlier backups`,
     doesNotProve: 'their contents',
     result,

@@ -14,7 +14,7 @@ export function jobSample(...changes: readonly Partial<CheckResult>[]): JournalE
     const output = `${JOB_ERROR}\nThe backup is stored.`;
     const of = 'the backup job in the service "backup"';
     return [
-      { ...event, job: true, namesBasis: true },
+      { ...event, job: true },
       { t: event.t, event: 'job-output', of, node: 'manager-1', output, errors: [JOB_ERROR] },
     ];
   });

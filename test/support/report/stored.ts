@@ -1,5 +1,5 @@
 // A sample journal of a drill that restored a stored backup.
-import type { JournalEvent } from '../../../src/drill/events.ts';
+import { JOURNAL_VERSION, type JournalEvent } from '../../../src/drill/events.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
 import { Recorder } from './recorder.ts';
 
@@ -24,8 +24,7 @@ export function storedSample(): JournalEvent[] {
   const drill = new Recorder(START);
   drill.record(0, {
     event: 'plan',
-    journal: 3,
-    onlyHarmless: true,
+    journal: JOURNAL_VERSION,
     name: 'shop',
     title: 'does the last backup bring shop back?',
     failure: 'production is gone, its backup is left',
@@ -78,6 +77,8 @@ export function storedSample(): JournalEvent[] {
     event: 'check',
     check: {
       ...check('select count(*) from orders: at least 20000'),
+      kind: 'expectation',
+      subject: 'select count(*) from orders: at least 20000',
       doesNotProve: 'anything that the expectation does not ask',
     },
   });
@@ -96,9 +97,12 @@ export function storedSample(): JournalEvent[] {
   });
   drill.record(30, {
     event: 'check',
-    check: check('the expectations need the data', [
-      { what: ':8080/ answers with status 200 holds without any data', count: 1 },
-    ]),
+    check: {
+      ...check('the expectations need the data', [
+        { what: ':8080/ answers with status 200 holds without any data', count: 1 },
+      ]),
+      kind: 'needs-data',
+    },
   });
   drill.phase(31, 'teardown');
   drill.record(33, { event: 'cleanup', cleanup: { before: {}, after: {}, leaked: [], errors: [] } });

@@ -1,6 +1,6 @@
 // Messages reword the names that `accept` stores.
 import { expect, test } from 'vitest';
-import { displayName } from '../../../src/model/display-name.ts';
+import { displayName } from '../../../src/formats/display-name.ts';
 
 test.for([
   ['unique rule by_email of customers', 'unique constraint by_email of customers'],

@@ -1,5 +1,5 @@
 // What an entry restores without any data, while nobody has said that it may: no earlier backup shows that, if it was empty in all of them.
-import { NOTHING_IN_BACKUP } from '../../../model/released-words.ts';
+import { NOTHING_IN_BACKUP } from '../../../formats/released-words.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
 import type { Tops } from '../top-folders.ts';

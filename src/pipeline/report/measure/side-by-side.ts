@@ -1,12 +1,12 @@
 // Which other drills ran on the same machine: drills share its cores and its disk, so times are comparable only if this was the same.
 import type { JournalEvent } from '../../../drill/events.ts';
-import { selectEvents } from '../journal-reader.ts';
+import { selectEvents } from '../../../drill/journal-reader.ts';
 import type { Report } from '../schema.ts';
 import { roundToThousandths } from '../../../support/clock.ts';
 
 type SideBySide = NonNullable<Report['sideBySide']>;
 
-/** Returns null for a journal that does not say: of an older version, or of a test that runs next to unknown others. */
+/** Returns null for a journal that does not say, such as that of a test that runs next to unknown others. */
 export function measureOthers(events: readonly JournalEvent[], marks: Report['marks']): SideBySide | null {
   const changes = selectEvents(events, 'others');
   if (changes.length === 0) return null;

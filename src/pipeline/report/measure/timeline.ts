@@ -1,14 +1,12 @@
 // Builds the steps of a report from those of the journal: one after the other, without gaps, so that they add up to the drill's total.
-import { HARNESS_PHASES, OWN_CODE, type JournalEvent, type Phase } from '../../../drill/events.ts';
+import { HARNESS_PHASES, type JournalEvent, type Phase } from '../../../drill/events.ts';
 import type { StepCommand, StepOperation } from '../../../support/trace.ts';
 import type { Step } from '../schema.ts';
-
-export const UNFINISHED = 'not finished when the journal ended';
+import { BETWEEN_STEPS, nameOfGroup, OWN_CODE, UNFINISHED } from '../../../formats/released-words.ts';
 
 /** In seconds. A shorter gap belongs to the step after it. */
 const SMALLEST_GAP = 0.001;
 
-const BETWEEN = 'between steps';
 /** In seconds. So much of the drill's own code is a step like any other. */
 const WORTH_A_STEP = 0.25;
 
@@ -46,11 +44,11 @@ export function buildTimeline(events: readonly JournalEvent[], utcAt: (t: number
     };
     const steps = groupParallel(phase.parts.map((step) => clampSpan(step, phase.start, phase.end)));
     for (const span of steps) {
-      if (span.start - now >= SMALLEST_GAP) add(createFiller(phase, BETWEEN, now, span.start));
+      if (span.start - now >= SMALLEST_GAP) add(createFiller(phase, BETWEEN_STEPS, now, span.start));
       add({ ...span, start: now, end: Math.max(now, span.end) });
     }
     if (phase.end - now >= SMALLEST_GAP)
-      add(createFiller(phase, steps.length === 0 ? phase.name : BETWEEN, now, phase.end));
+      add(createFiller(phase, steps.length === 0 ? phase.name : BETWEEN_STEPS, now, phase.end));
   }
   return rows;
 }
@@ -101,7 +99,7 @@ function collectPhases(events: readonly JournalEvent[]): PhaseSpan[] {
 function createFiller(phase: PhaseSpan, name: string, start: number, end: number): Span {
   const waits = phase.waits.filter((wait) => wait.t >= start && wait.t < end);
   const ok = phase.ok || end < phase.end;
-  const isGap = name === BETWEEN;
+  const isGap = name === BETWEEN_STEPS;
   const isOwn = isGap && !HARNESS_PHASES.includes(phase.name);
   const shown = isOwn ? OWN_CODE : name;
   const gap = isGap && !(isOwn && end - start >= WORTH_A_STEP);
@@ -127,8 +125,6 @@ function groupParallel(spans: readonly Span[]): Span[] {
   }
   return groups.map((group) => (group.length === 1 && group[0] ? group[0] : mergeParallel(group)));
 }
-
-const nameOfGroup = ({ length }: readonly unknown[]): string => `${length} parallel steps`;
 
 /** Returns the steps that the drill itself took: those in a group of parallel ones are listed one by one. */
 export const ungroup = (steps: readonly Step[]): Step[] =>

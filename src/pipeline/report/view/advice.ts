@@ -1,13 +1,13 @@
 // What to do about the result of a drill, for its page and the terminal.
-import { isDecidedByCleanup, listObjectives } from '../../../drill/verdict/verdict.ts';
+import { listObjectives } from '../../../drill/verdict/verdict.ts';
 import { detailOf } from '../../../model/check-messages.ts';
 import { adviceOf, statementOf } from '../../../model/finding.ts';
-import type { CheckResult } from '../../../model/check.ts';
+import { type CheckResult, isOfKind, kindOf } from '../../../model/check.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
-import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
 import { isUnresolved } from '../check-status.ts';
 import { restoredNothing } from '../job-failure.ts';
 import type { Report } from '../schema.ts';
+import { isDecidedByCleanup } from '../verdict-facts.ts';
 import { listSources } from './drill/backup-view.ts';
 import { reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
@@ -105,7 +105,7 @@ function adviseOnGreen(report: Report): string {
   const { checks, stored } = report;
   const open = checks.filter(isUnresolved);
   for (const check of open) {
-    const { kind } = identifyCheck(check);
+    const kind = kindOf(check);
     const gap = kind && LEFT_OPEN[kind];
     const detail = detailOf(check);
     const [text, advice] = [statementOf(detail), adviceOf(detail)];

@@ -1,9 +1,8 @@
 // What to do about each failed check, and about each problem that a check could not attribute to the backup.
 import { pointToJobOutput } from '../../../model/job-output.ts';
 import { NOTHING_RESTORED } from '../../../model/nothing-restored.ts';
-import type { CheckResult } from '../../../model/check.ts';
+import { type CheckResult, isOfKind, kindOf } from '../../../model/check.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
-import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { MOST_MISSING_FILES } from '../../../support/redaction/in-full.ts';
 import { isUnresolved } from '../check-status.ts';
@@ -133,7 +132,7 @@ function adviseOnConsequence(check: CheckResult, failed: readonly CheckResult[])
 }
 
 function adviseOnCheck(check: CheckResult, report: Report): string {
-  const { kind } = identifyCheck(check);
+  const kind = kindOf(check);
   const ofUpgrade = adviseOnFailedUpgrade(check, report);
   if (ofUpgrade !== undefined) return ofUpgrade;
   if (check.reasons?.some(({ code }) => code === 'data-destroyed')) return FIX_START;

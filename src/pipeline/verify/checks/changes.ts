@@ -14,7 +14,7 @@ import type { Check, Observation } from '../../../model/check.ts';
 import type { Change, Contents } from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notChecked, unproven } from '../../../model/observation.ts';
-import { SMALLER } from '../../../model/released-words.ts';
+import { SMALLER } from '../../../formats/released-words.ts';
 import { splitAtTar } from '../../../sources/archives/inside.ts';
 import { reasonOf } from '../../../support/errors.ts';
 import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';

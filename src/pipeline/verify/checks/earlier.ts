@@ -7,7 +7,7 @@ import { isCovered } from '../trends/settle.ts';
 import { BECAUSE } from '../trends/wording/because.ts';
 import { DEFAULT_LIMIT, recoveryLimit } from '../../../drill/rto.ts';
 import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
-import { SMALLER } from '../../../model/released-words.ts';
+import { SMALLER } from '../../../formats/released-words.ts';
 import { pickItem } from '../../../sources/pick.ts';
 import type { StoredItem } from '../../../sources/store.ts';
 import { monotonic } from '../../../support/clock.ts';

@@ -1,8 +1,8 @@
 // Gives a change its code: by what has changed, in which direction, and whether it was compared with production or an earlier backup.
 import type { Change, Contents } from '../../../model/contents.ts';
-import { displayName } from '../../../model/display-name.ts';
+import { displayName } from '../../../formats/display-name.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { SMALLER } from '../../../model/released-words.ts';
+import { SMALLER } from '../../../formats/released-words.ts';
 import { ALL, DUMP, TOP } from './count-files.ts';
 import { goneBackupIn } from './gone.ts';
 import { OLDER_BACKUPS } from './retention.ts';

@@ -1,6 +1,6 @@
 // A backup that came back in an earlier drill, and is no longer the newest one: it was removed, or the store was put back to an older state.
 import type { Accepted, Change, Contents } from '../../../model/contents.ts';
-import { nameOfGoneBackup } from '../../../model/released-words.ts';
+import { nameOfGoneBackup } from '../../../formats/released-words.ts';
 import { BECAUSE } from './wording/because.ts';
 
 type Backup = Pick<Contents, 'backup' | 'takenAt'>;

@@ -1,5 +1,4 @@
 // What the auditor's pages say about one drill, from its result in the signed statement.
-import { isOfKind } from '../../../model/released-words.ts';
 import { describeBasis } from '../../../drill/verdict/basis.ts';
 import type { EarlierResult } from '../../../pipeline/report/earlier-results.ts';
 import { isPartialLoss } from '../../../pipeline/report/job-failure.ts';
@@ -17,6 +16,7 @@ import { listSkipped } from '../../../pipeline/report/view/skipped-view.ts';
 import { VERDICT_SIGNS } from '../../../pipeline/report/view/verdict-view.ts';
 import type { EvidencePredicate, Procedure } from '../format/predicate.ts';
 import { buildResult } from '../statement/results.ts';
+import { isExpectation } from '../../../formats/released-words.ts';
 import { abbreviate, sayMore, shorten, toList } from './lists.ts';
 import type { RunView } from './view.ts';
 
@@ -191,11 +191,10 @@ function listValues({ rta, rto, rpa, rpo, rpaIsLowerBound, checks }: StatedDrill
         },
       ];
     }
-    const isExpectation = isOfKind(check, 'expectation');
-    // A drill that has stopped early, or is of an older release, has counted a dump only when it loaded it.
+    // A drill that has no count of a database has counted its dump while it loaded it.
     const isCounted = checks.some((one) => one.data && one.subject === subject);
-    if (found === undefined || (!isExpectation && isCounted)) return [];
-    const what = isExpectation ? "The owner's test" : 'Database';
+    if (found === undefined || (!isExpectation(check) && isCounted)) return [];
+    const what = isExpectation(check) ? "The owner's test" : 'Database';
     return [{ what, expected: shorten(name, 110), found: shorten(found, 80), ...RESULTS[result] }];
   });
   return [

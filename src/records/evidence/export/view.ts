@@ -50,7 +50,7 @@ export async function readRunView(directory: string, circumstances?: readonly st
   };
 }
 
-/** Returns the statement of an older release with the texts of its filtered reports. */
+/** Returns the statement with the texts of its filtered reports. */
 const restate = (predicate: EvidencePredicate, run: Run): EvidencePredicate => ({
   ...predicate,
   results: { ...predicate.results, drills: run.drills.map((report) => buildResult(report, [])) },

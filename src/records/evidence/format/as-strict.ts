@@ -2,7 +2,7 @@
 import { type Size, SIZES } from '../../../drill/plan.ts';
 import { isShownAs } from '../../../drill/shown-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
-import { isOfKind, nameInLedger, type StoredCheck } from '../../../model/released-words.ts';
+import { nameInLedger, type StoredCheck, isExpectation } from '../../../formats/released-words.ts';
 import type { DrillResult } from './ledger.ts';
 
 /** What a drill had to meet. The size is empty if the drill did not get as far as to record it. */
@@ -35,12 +35,11 @@ export function findLess(retest: Task, finding: Task) {
 type MadeCheck = StoredCheck & Pick<CheckResult, 'result'>;
 
 /** Returns the checks of what the user expects of a stored backup, by name. */
-export const listExpected = (checks: readonly MadeCheck[]): string[] =>
-  namesOf(checks.filter((check) => isOfKind(check, 'expectation')));
+export const listExpected = (checks: readonly MadeCheck[]): string[] => namesOf(checks.filter(isExpectation));
 
 /** Returns the checks that a retest has to pass, which need not be all: what the user expects, and what failed. */
 export const listFailed = (checks: readonly MadeCheck[] = []): string[] =>
-  namesOf(checks.filter((check) => check.result === 'fail' || isOfKind(check, 'expectation')));
+  namesOf(checks.filter((check) => check.result === 'fail' || isExpectation(check)));
 
 /**
  * Returns the checks that show that a finding is gone. One that compared nothing does not, even if it is only "not checked": that is also

@@ -1,5 +1,5 @@
 // The removal of a run's files has its own signature. The signed head of the ledger is not enough: the next run signs whatever was added by then.
-import { NOTHING_STARTED } from '../../../model/released-words.ts';
+import { NOTHING_STARTED } from '../../../formats/released-words.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { type Bundle, signPayload, verifySignature } from './bundle.ts';
 import { parseDuration } from './duration.ts';

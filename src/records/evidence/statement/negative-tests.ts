@@ -1,8 +1,7 @@
 // The negative tests of a drill: where it ran its own checks against missing or different data, to see whether they notice.
-import type { CheckResult } from '../../../model/check.ts';
+import { type CheckResult, isOfKind } from '../../../model/check.ts';
 import { EMPTY_VOLUMES_STEP } from '../../../model/empty-volumes-step.ts';
 import { isMustDiffer } from '../../../model/must-differ.ts';
-import { isOfKind } from '../../../model/released-words.ts';
 import type { Report } from '../../../pipeline/report/schema.ts';
 import type { NegativeTest } from '../format/predicate.ts';
 

@@ -1,9 +1,9 @@
 // What a drill did, and with whose data, as its statement records it.
-import { OWN_CODE } from '../../../drill/events.ts';
 import { ungroup } from '../../../pipeline/report/measure/timeline.ts';
 import type { Report } from '../../../pipeline/report/schema.ts';
 import { listSources } from '../../../pipeline/report/view/drill/backup-view.ts';
 import type { Procedure } from '../format/predicate.ts';
+import { OWN_CODE } from '../../../formats/released-words.ts';
 
 export function describeProcedure(report: Report): Procedure {
   const { stored, job, runbooks = [], steps, failureClass, file } = report;

@@ -1,10 +1,10 @@
 // What a run's reports say in its statement: measurements against objectives, checks, what failed, which backups were restored, and the scope.
-import { isOfKind } from '../../../model/released-words.ts';
 import type { Report, Run } from '../../../pipeline/report/schema.ts';
 import type { Exclusion } from '../format/facts.ts';
 import type { Fault, TestResult } from '../format/predicate.ts';
 import type { Subject } from '../format/statement.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
+import { isOfKind } from '../../../model/check.ts';
 import { findCaught } from './faults.ts';
 import { listNegativeTests } from './negative-tests.ts';
 import { describeProcedure } from './procedure.ts';

@@ -1,5 +1,5 @@
 // Runs that the ledger has and the directory lacks: `clean` removed them, another machine has their files, or someone hid them.
-import { shownRemoval } from '../../../pipeline/report/published/run.ts';
+import { filterReasons } from '../../../formats/runs/secrets.ts';
 import { failedIn } from '../format/closings.ts';
 import { FILES_HERE } from '../format/files.ts';
 import { isEnd, type LedgerEntry, type StartEntry } from '../format/ledger.ts';
@@ -20,6 +20,7 @@ export function listAbsent(reports: Reports) {
   const entries = ledger?.entries ?? [];
   const places = new Set(entries.filter(isStart).filter(isHere).map(placeOf));
   const merged = listMerged(reports);
+  const shown = filterReasons(entries);
   const runs = [...groupBy(entries, ({ run }) => run).values()].filter((all) => !all.some(isHere));
   return runs
     .flatMap((all) => {
@@ -29,7 +30,7 @@ export function listAbsent(reports: Reports) {
       const first = start ?? end ?? removed;
       if (!first || (end && merged.has(end.statement))) return [];
       const state = removed ? 'removed' : isHidden(start, places) ? 'hidden' : 'elsewhere';
-      const why = removed && start && !start.onlyHarmless ? shownRemoval(removed.reason) : removed?.reason;
+      const why = removed && shown.ofRemoval(removed.directory, removed.reason);
       return {
         run: first.directory,
         /** UTC. */
@@ -47,7 +48,7 @@ export function listAbsent(reports: Reports) {
     );
 }
 
-/** Entries of the first releases do not say where files are: those of one machine are together. */
+/** If an entry does not say where its files are, those of one machine are together. */
 const placeOf = ({ files, host }: StartEntry): string =>
   files === undefined || files === FILES_HERE ? host : files;
 

@@ -1,12 +1,12 @@
 // Prints a verification: one line for each point, then what failed, what is unproven, and what no such check can prove.
-import { NOTHING_STARTED } from '../../../model/released-words.ts';
+import { NOTHING_STARTED } from '../../../formats/released-words.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
 import { count } from '../../../support/count.ts';
 import type { Problem } from '../format/json.ts';
 import { shortId } from '../format/keys.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import type { Outcome, PointNumber, PointResult } from './result.ts';
-import { describeStoredReason } from './stored-reason.ts';
+import { describeStoredReason } from '../../../formats/stored-reason.ts';
 import type { Verification } from './verify.ts';
 
 const ORDER: readonly Outcome[] = ['failed', 'not shown', 'passed', 'not applicable'];

@@ -1,12 +1,10 @@
 // What stands next to the twelve points: what did not recover, what became of it, and what has to be known with the results. Point 10 judges
 // whether a finding was closed rightly.
 import { join } from 'node:path';
-import { shownReason } from '../../../pipeline/report/published/run.ts';
+import { filterReasons } from '../../../formats/runs/secrets.ts';
 import { count } from '../../../support/count.ts';
 import { listCircumstances, toSentence } from '../format/circumstances.ts';
 import { describeOutcome, listFindings } from '../format/findings.ts';
-import { listHarmlessRuns } from '../format/harmless-runs.ts';
-import type { DrillResult } from '../format/ledger.ts';
 import { describeRemoval, listRemovals, type Removed } from '../format/removal.ts';
 import { factsOf } from '../format/run.ts';
 import { endOf, isBeforeSigning } from './ledger.ts';
@@ -17,9 +15,7 @@ export function listRed({ path, ledger, runs, whole, find }: Reports, now: numbe
   const names = new Set(runs.map(({ name }) => name));
   const ends = (ledger?.ends ?? []).filter((end) => end === endOf(ledger, end.directory));
   const removals = listRemovals(ledger?.entries ?? []);
-  const harmless = listHarmlessRuns(ledger?.entries ?? []);
-  const reasonOf = (run: string, result: DrillResult): string =>
-    harmless.has(run) ? result.reason : shownReason(find(run)?.path ?? join(path, run), result);
+  const shown = filterReasons(ledger?.entries ?? []);
   return ends
     .filter(({ directory }) => whole || names.has(directory))
     .toReversed()
@@ -27,7 +23,7 @@ export function listRed({ path, ledger, runs, whole, find }: Reports, now: numbe
       listFindings(end, find(end.directory)).map(({ result, about }) => ({
         run: end.directory,
         drill: result.drill,
-        reason: reasonOf(end.directory, result),
+        reason: shown.ofResult(end.directory, find(end.directory)?.path ?? join(path, end.directory), result),
         outcome: about
           ? describeOutcome(about, ends, now)
           : describeAbsence(removals.find(({ run }) => run === end.run)),

@@ -1,18 +1,20 @@
-// The reports of a run, built again from nothing but its journals, and compared with those that are there, byte by byte.
+// The reports of a run, built again from its journals, and compared with those that are there: verdicts, codes, numbers and all that the
+// journals say. Point 4 covers the sentences that a report adds, by the hash of its file.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { JOURNAL_VERSION } from '../../../drill/events.ts';
 import { buildReport } from '../../../pipeline/report/build.ts';
-import { parseJournal, selectEvents } from '../../../pipeline/report/journal-reader.ts';
-import { cleanJournal } from '../../../pipeline/report/published/journal.ts';
+import { parseJournal, selectEvents } from '../../../drill/journal-reader.ts';
 import { buildRun } from '../../../pipeline/report/run.ts';
-import type { Report } from '../../../pipeline/report/schema.ts';
+import type { Report, Run } from '../../../pipeline/report/schema.ts';
 import { VERDICT_SIGNS } from '../../../pipeline/report/view/verdict-view.ts';
 import { digestOfFile } from '../../../drill/shown-text.ts';
 import { parseLoosely } from '../../../support/parse-loosely.ts';
 import type { Problem } from '../format/json.ts';
 import type { StoredRun } from '../format/run.ts';
+import { mayHaveSecrets, withoutSecrets } from '../../../formats/journal/secrets.ts';
+import { expectReport, expectRun } from '../../../formats/journal/stored-reports.ts';
+import { findUnreadableVersion, READABLE_VERSIONS } from '../../../formats/journal/versions.ts';
 
 export type Rendered = ReturnType<typeof render>;
 export type RenderedDrill = Rendered['drills'][number];
@@ -20,9 +22,8 @@ export type RenderedDrill = Rendered['drills'][number];
 /** @param program this one, as `describeProgram` names it */
 export function render(stored: StoredRun, program: string) {
   const asStored = rebuild(stored, (journal) => journal);
-  // Reports that were built later from the journals of an older release lack their passwords and rows.
-  const filtered =
-    asStored.differences.length > 0 && rebuild(stored, (journal) => cleanJournal(journal)?.text ?? journal);
+  // Reports that were built after the run lack the passwords and rows of its journals.
+  const filtered = asStored.differences.length > 0 && rebuild(stored, withoutSecrets);
   const rebuilt = filtered && filtered.differences.length < asStored.differences.length ? filtered : asStored;
   return {
     ...rebuilt,
@@ -37,10 +38,10 @@ function rebuild(stored: StoredRun, filter: (journal: string) => string) {
     const directory = /^([^/]+)\/journal\.jsonl$/.exec(file)?.[1];
     return directory === undefined ? [] : [renderDrill(stored, directory, filter(readText(stored, file)))];
   });
-  const run = buildRun(drills.map(({ report }) => report));
+  const run = expectRun(buildRun(drills.map(({ report }) => report)), readJson<Run>(stored, 'run.json'));
   const differences = [
-    ...drills.flatMap(({ directory, report, isOld }) =>
-      compareJson(stored, `${directory}/report.json`, report, isOld ? ['verdict'] : ['verdict', 'reason']),
+    ...drills.flatMap(({ directory, report, isSecret }) =>
+      compareJson(stored, `${directory}/report.json`, report, isSecret ? ['verdict'] : ['verdict', 'reason']),
     ),
     ...compareJson(stored, 'run.json', run, ['verdict', 'exitCode']),
     ...comparePage(stored, 'index.html', run.verdict),
@@ -60,31 +61,32 @@ function rebuild(stored: StoredRun, filter: (journal: string) => string) {
 function renderDrill(run: StoredRun, directory: string, journal: string) {
   const { events, damagedLines } = parseJournal(journal);
   const plan = selectEvents(events, 'plan')[0];
-  const version: number = plan?.journal ?? JOURNAL_VERSION;
-  const isReadable = version === JOURNAL_VERSION;
+  const otherVersion = findUnreadableVersion(events);
+  const readable = otherVersion === undefined ? events : [];
+  const written = readJson<Report>(run, `${directory}/report.json`);
+  const rebuilt = buildReport(readable, {
+    name: directory,
+    damagedLines,
+    // A journal that was cut before its first date does not say when it began. Point 4 has the digest of the report.
+    ...(!events.some((event) => 'at' in event) && { at: StartOrEpoch.parse(written?.startedAt) }),
+  });
   return {
     directory,
-    report: buildReport(isReadable ? events : [], {
-      name: directory,
-      damagedLines,
-      // A journal that was cut before its first date does not say when it began.
-      ...(!events.some((event) => 'at' in event) && { at: readStart(run, `${directory}/report.json`) }),
-    }),
+    report: expectReport(rebuilt, readable, written),
     /** SHA-256 of the drill's file as it was when it started. */
-    text: plan && isReadable ? digestOfFile(plan.text) : null,
+    text: plan && otherVersion === undefined ? digestOfFile(plan.text) : null,
     /** Whether its reason may contain a password or a row, so that no problem may quote it. */
-    isOld: !plan?.onlyHarmless,
-    /** Version of a journal that this program can't read: its report is that of an empty one. Null for the present version. */
-    otherVersion: isReadable ? null : version,
+    isSecret: mayHaveSecrets(events),
+    /** Version of a journal that this program can't read: its report is that of an empty one. */
+    otherVersion: otherVersion ?? null,
   };
 }
 
-/** Returns when a report says that its drill started. Point 4 has its digest. */
-function readStart(run: StoredRun, file: string): string {
-  const written = run.files.includes(file) ? parseLoosely(readText(run, file)) : undefined;
-  const { startedAt } = (written ?? {}) as { readonly startedAt?: unknown };
-  return z.iso.datetime().catch(new Date(0).toISOString()).parse(startedAt);
-}
+const StartOrEpoch = z.iso.datetime().catch(new Date(0).toISOString());
+
+/** Nothing about the result is checked: the file may have any JSON. */
+const readJson = <T>(run: StoredRun, file: string) =>
+  (run.files.includes(file) ? parseLoosely(readText(run, file)) : undefined) as Partial<T> | null | undefined;
 
 const readText = ({ path }: StoredRun, file: string): string => readFileSync(join(path, file), 'utf8');
 
@@ -146,13 +148,13 @@ function describeOtherVersion(
   if (!difference || writer === undefined || writer === program) return null;
   const foreign = drills.find(({ otherVersion }) => otherVersion !== null);
   const reason = foreign
-    ? `it reads journals of version ${JOURNAL_VERSION}, but ${foreign.directory} has one of version ${foreign.otherVersion}`
+    ? `it reads journals of versions ${READABLE_VERSIONS}, but ${foreign.directory} has one of version ${foreign.otherVersion}`
     : `it builds different reports from the same journals (${difference.where}: ${difference.got ?? difference.what})`;
   const commit = /commit ([0-9a-f]{7,40})$/.exec(writer)?.[1];
   return (
     `the run was written by ${writer}\n` +
     `this is ${program}: ${reason}, so it can't decide\n` +
-    'That is expected of an old run. Only the version that wrote it can show that its reports were not changed.\n' +
+    'Only the version that wrote it can show that its reports were not changed.\n' +
     `what to do: Run the same command with that version of swarm-drill${commit === undefined ? '' : ` (in a clone: git checkout ${commit})`}.`
   );
 }

@@ -1,6 +1,6 @@
 // The verifier: reads what is there, checks the twelve points, and adds up what they say.
-import { readShownNames } from '../../../pipeline/report/published/run.ts';
-import { withTexts } from '../../../pipeline/report/published/texts.ts';
+import { readShownNames } from '../../../formats/runs/secrets.ts';
+import { withTexts } from '../../../formats/journal/secret-texts.ts';
 import { count } from '../../../support/count.ts';
 import { describeProgram } from '../../../support/version.ts';
 import { BUNDLE_FILE, MERGED_RUNS, STATEMENT_FILE } from '../format/files.ts';
@@ -154,7 +154,7 @@ function checkRun(run: StoredRun, { ledger }: Reports, pinned: Pinned, program: 
   ];
 }
 
-/** Problems quote the names of checks, in which the first releases repeated the values of expectations. */
+/** Problems quote the names of checks, which may repeat the values of expectations. */
 const withShownNames = ({ path }: StoredRun, result: PointResult): PointResult =>
   result.problems.length > 0 ? withTexts(result, readShownNames(path)) : result;
 

@@ -8,12 +8,12 @@ import {
   LEDGER_HEAD_FILE,
   PLAN_TOKEN_FILE,
 } from '../../evidence/format/files.ts';
-import { listHarmlessRuns } from '../../evidence/format/harmless-runs.ts';
+import { listHarmlessRuns } from '../../../formats/runs/harmless-runs.ts';
 import { isEnd, type LedgerEntry } from '../../evidence/format/ledger.ts';
 import type { History } from '../../history/history.ts';
-import { cleanJournals, shownReason } from '../../../pipeline/report/published/run.ts';
-import type { CleanedJournal } from '../../../pipeline/report/published/journal.ts';
-import type { Replacements } from '../../../pipeline/report/published/texts.ts';
+import { cleanJournals, shownReason } from '../../../formats/runs/secrets.ts';
+import type { CleanedJournal } from '../../../formats/journal/secrets.ts';
+import type { Replacements } from '../../../formats/journal/secret-texts.ts';
 import { globSync } from '../../../support/backports/backports.ts';
 
 /** What would no longer hold if a run were changed. */

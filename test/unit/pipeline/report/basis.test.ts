@@ -1,6 +1,5 @@
 // A verdict names what the restored data was compared with.
 import { expect, test } from 'vitest';
-import type { JournalEvent } from '../../../../src/drill/events.ts';
 import { advised } from '../../../support/findings.ts';
 import { buildChanges } from '../../../../src/pipeline/report/view/drill/changes-view.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
@@ -24,10 +23,8 @@ const hasAll = (subject: string, production = false): Part => ({
   subject,
   comparison: { of: subject, production, backups: 2, last: null, changes: [] },
 });
-const asCurrent = (events: readonly JournalEvent[]) =>
-  buildReport(events.map((one) => (one.event === 'plan' ? { ...one, namesBasis: true } : one)));
 const reportOf = (checks: readonly Part[], production: Partial<ProductionFact> = {}) =>
-  asCurrent(
+  buildReport(
     storedSample().toSpliced(
       -3,
       0,
@@ -86,13 +83,8 @@ test('a partial listing and a node without a manifest make the basis partial', (
   expect(basis?.isPartial).toBe(true);
 });
 
-test('a drill that seeds its data compares with fixtures, and an older journal keeps its sentence', () => {
-  const old = buildReport(recoveredSample());
-  expect(old).not.toHaveProperty('basis');
-  expect(old.reason).toMatch(/ acknowledged writes lost, all from after the backup began$/);
-  expect(asCurrent(recoveredSample()).reason).toMatch(
-    /from before the backup was restored; compared with fixtures$/,
-  );
+test('a drill that seeds its data compares with fixtures', () => {
+  expect(buildReport(recoveredSample()).basis).toEqual({ comparedWith: 'fixtures', isPartial: false });
 });
 
 test('a red result shows its basis, the finding and its accept command', () => {

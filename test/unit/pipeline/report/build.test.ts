@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
-import { parseJournal } from '../../../../src/pipeline/report/journal-reader.ts';
+import { parseJournal } from '../../../../src/drill/journal-reader.ts';
 import {
   asText,
   inconclusiveSample,
@@ -17,7 +17,7 @@ describe('the sample reports', () => {
     expect(buildReport(recoveredSample()).verdict).toBe('recovered');
     expect(buildReport(notRecoveredSample()).reason).toBe('check "rows match" failed: 3 of 500 rows differ');
     expect(buildReport(inconclusiveSample()).reason).toBe(
-      'the journal stops in restore, in the step "ledger_database runs"',
+      'the drill did not finish: the journal stops in restore, in the step "ledger_database runs"',
     );
   });
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
 import { renderFailure, renderIndex, renderReport } from '../../../../src/pipeline/report/html.ts';
-import { parseJournal } from '../../../../src/pipeline/report/journal-reader.ts';
+import { parseJournal } from '../../../../src/drill/journal-reader.ts';
 import { buildRun } from '../../../../src/pipeline/report/run.ts';
 import {
   asText,
@@ -29,7 +29,7 @@ describe('the page of a drill', () => {
   test.each([
     ['Recovered', recoveredSample(), 'Recovered in 38.5 s of 90 s allowed'],
     ['Not recovered', notRecoveredSample(), 'Check &quot;rows match&quot; failed: 3 of 500 rows differ'],
-    ['Inconclusive', inconclusiveSample(), 'The journal stops in restore'],
+    ['Inconclusive', inconclusiveSample(), 'the journal stops in restore'],
   ])('shows %s and the reason', (word, events, reason) => {
     const html = renderReport(buildReport(events));
     expect(html).toContain(`<title>${word}: `);

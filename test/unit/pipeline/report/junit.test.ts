@@ -34,7 +34,7 @@ test('reports a missed RPO as a failure when every write is lost within it', () 
 test('reports a drill that stopped early as an error', () => {
   const xml = junitOf(inconclusiveSample());
   expect(xml).toContain(
-    '<error message="the journal stops in restore, in the step &quot;ledger_database runs&quot;">',
+    '<error message="the drill did not finish: the journal stops in restore, in the step &quot;ledger_database runs&quot;">',
   );
 });
 

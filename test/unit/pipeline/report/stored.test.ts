@@ -21,7 +21,7 @@ test('the RPA is the age of the backup when the recovery began', () => {
   );
   expect(buildReport(old)).toMatchObject({
     verdict: 'not-recovered',
-    reason: 'RPO missed: RPA is 30 d 0 h, 26 h 0 min allowed',
+    reason: 'RPO missed: RPA is 30 d, 26 h allowed',
   });
 });
 

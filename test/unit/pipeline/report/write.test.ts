@@ -150,7 +150,7 @@ test('rejects a journal of version 1 and says what to do', async () => {
   const dir = await journalOf('run', 'total-loss', old);
   await expect(writeDrillReport(dir)).rejects.toMatchObject({
     blame: 'usage',
-    message: `${path.join(dir, 'journal.jsonl')}: the journal is in format 1, but this swarm-drill reads only format ${JOURNAL_VERSION}`,
+    message: `${path.join(dir, 'journal.jsonl')}: the journal is in format 1, but this swarm-drill reads only formats 3 and 4`,
   });
   await expect(writeRunReport(path.dirname(dir))).rejects.toMatchObject({ blame: 'usage' });
 });

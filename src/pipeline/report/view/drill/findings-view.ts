@@ -1,10 +1,9 @@
 // What the checks of the restored application have found, for the page and the terminal.
 import { messageOf } from '../../../../model/check-messages.ts';
 import { statementOf } from '../../../../model/finding.ts';
-import { isOfKind } from '../../../../model/released-words.ts';
 import type { Report } from '../../schema.ts';
 import { capitalize } from '../format.ts';
-import type { CheckResult } from '../../../../model/check.ts';
+import { type CheckResult, isOfKind } from '../../../../model/check.ts';
 
 const SIGNS = {
   fault: { rank: 0, word: 'Failed', tone: 'bad' },

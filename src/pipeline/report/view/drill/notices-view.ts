@@ -2,8 +2,7 @@
 import { describeShare } from '../../../../drill/describe-part.ts';
 import { describeUntested } from '../../../../support/engine-version.ts';
 import { adviceOf } from '../../../../model/finding.ts';
-import type { CheckResult } from '../../../../model/check.ts';
-import { isOfKind } from '../../../../model/released-words.ts';
+import { type CheckResult, isOfKind } from '../../../../model/check.ts';
 import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { capitalize } from '../format.ts';

@@ -1,5 +1,5 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
-import { findDecidingUnproven, splitReason } from '../../../../drill/verdict/verdict.ts';
+import { splitReason } from '../../../../drill/verdict/verdict.ts';
 import { messageOf } from '../../../../model/check-messages.ts';
 import { type Message, statementOf } from '../../../../model/finding.ts';
 import { readStoredText } from '../../../../model/stored-text.ts';
@@ -8,6 +8,7 @@ import { CHECK_RULES } from '../../../../model/check-kinds.ts';
 import { count } from '../../../../support/count.ts';
 import { isRequiredButUnproven } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
+import { findDecidingUnproven } from '../../verdict-facts.ts';
 
 export interface Problem {
   /** With its cause. */
@@ -53,11 +54,9 @@ export function listFaults(check: CheckResult, report: Report): Problem[] {
  * comes before its name.
  * @param formatMore gets the number of further problems, such as "2 more problems"
  */
-export function briefReason(
-  { reason, checks }: Pick<Report, 'reason' | 'checks'>,
-  formatMore = (more: string): string => ` (and ${more})`,
-): string {
-  const unproven = findDecidingUnproven({ reason, checks });
+export function briefReason(report: Report, formatMore = (more: string): string => ` (and ${more})`): string {
+  const { reason, checks } = report;
+  const unproven = findDecidingUnproven(report);
   if (unproven) {
     const [cause = ''] = problemOf(unproven, unproven.detail).text.split('\n');
     const others = checks.filter(isRequiredButUnproven).length - 1;

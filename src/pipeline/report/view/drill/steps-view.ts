@@ -1,8 +1,9 @@
 // The steps that concern the user's data, in their order. The timeline has all the others.
-import { OWN_CODE, type Phase } from '../../../../drill/events.ts';
+import type { Phase } from '../../../../drill/events.ts';
 import { ungroup } from '../../measure/timeline.ts';
 import type { Report } from '../../schema.ts';
 import { cssPercent, phaseLabel } from '../format.ts';
+import { OWN_CODE } from '../../../../formats/released-words.ts';
 
 const OF_FIXTURES: readonly Phase[] = ['seed', 'backup', 'disaster', 'restore', 'first-response'];
 const OF_STORED: readonly Phase[] = ['backup', 'restore', 'first-response'];

@@ -3,7 +3,6 @@ import { listObjectives } from '../../../../drill/verdict/verdict.ts';
 import { formatRpa } from '../../../../drill/writes/data-loss.ts';
 import type { CheckKind } from '../../../../model/check-kinds.ts';
 import type { PartFact } from '../../../../model/part.ts';
-import { isOfKind } from '../../../../model/released-words.ts';
 import { formatSeconds } from '../../../../support/clock.ts';
 import { isPartialLoss, restoredNothing } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
@@ -17,6 +16,8 @@ import {
   NOT_MEASURED,
   pluralize,
 } from '../format.ts';
+import { isOfKind } from '../../../../model/check.ts';
+import { basisOf } from '../../../../formats/journal/upgrade.ts';
 import { describeOwnBackup, listSources } from './backup-view.ts';
 import { listData } from './data-view.ts';
 import {
@@ -210,13 +211,11 @@ const BASIS_NOTES = {
   nothing: 'neither production nor earlier backups',
 };
 
-function describeComparison({ basis, stored, checks }: Report): Fact {
-  // Reports of 0.2.0 and earlier have no basis.
-  const before = checks.some(({ comparison }) => comparison) ? 'earlier-backups' : 'nothing';
-  const comparedWith = basis?.comparedWith ?? (stored ? before : 'fixtures');
+function describeComparison(report: Report): Fact {
+  const { comparedWith, isPartial, except } = basisOf(report);
   return {
     label: 'Compared with',
     value: capitalize(comparedWith.replace('-', ' ')),
-    notes: [basis?.isPartial ? `except ${basis.except?.join(', ')}` : BASIS_NOTES[comparedWith]],
+    notes: [isPartial ? `except ${except?.join(', ')}` : BASIS_NOTES[comparedWith]],
   };
 }

@@ -1,6 +1,5 @@
 // An upgrade rehearsal, for the page and the terminal: the images, the time of the migration, and the tables before and after it.
-import type { CheckResult } from '../../../../model/check.ts';
-import { isOfKind } from '../../../../model/released-words.ts';
+import { type CheckResult, isOfKind } from '../../../../model/check.ts';
 import { formatSeconds } from '../../../../support/clock.ts';
 import { isUnresolved } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';

@@ -1,7 +1,7 @@
 // Says what changed between two backups, or between production and a backup: the thing, both numbers and both dates.
-import { displayName } from '../../../../model/display-name.ts';
+import { displayName } from '../../../../formats/display-name.ts';
 import { defineFindings } from '../../../../model/finding.ts';
-import { SMALLER } from '../../../../model/released-words.ts';
+import { SMALLER } from '../../../../formats/released-words.ts';
 import { count, singularOf } from '../../../../support/count.ts';
 
 interface Explained {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runCheck } from '../../../../../src/drill/run-check.ts';
-import { NOTHING_IN_BACKUP } from '../../../../../src/model/released-words.ts';
+import { NOTHING_IN_BACKUP } from '../../../../../src/formats/released-words.ts';
 import { lacksNothing } from '../../../../../src/pipeline/verify/checks/lacks-nothing.ts';
 import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
 import { reasonsOf } from '../../../../support/findings.ts';

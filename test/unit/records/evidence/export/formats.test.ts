@@ -123,7 +123,7 @@ test('exports an inconclusive run as not satisfied, with the reason', async () =
   expect(results.results[0]?.findings[0]?.target.status).toEqual({
     state: 'not-satisfied',
     reason: 'other',
-    remarks: expect.stringMatching(/^inconclusive: total-loss: inconclusive: the journal stops in restore/),
+    remarks: expect.stringMatching(/^inconclusive: total-loss: inconclusive: .* in restore/),
   });
   const { declarations } = JSON.parse(exportCycloneDx(evidence)) as {
     declarations: { attestations: { map: { conformance: object }[] }[] };

@@ -240,5 +240,5 @@ test('a ledger that is begun anew without the red night shows only next to the h
 
 test('the page says why a night proved nothing', async () => {
   await night(2, { drills: [unstartedNight()] });
-  expect(await page()).toMatch(/Inconclusive runs.*shop: the journal stops/);
+  expect(await page()).toMatch(/Inconclusive runs.*shop: [^<]*the journal stops/);
 });

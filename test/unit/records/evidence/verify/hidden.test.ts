@@ -2,7 +2,7 @@
 import { cp, mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { NOTHING_STARTED } from '../../../../../src/model/released-words.ts';
+import { NOTHING_STARTED } from '../../../../../src/formats/released-words.ts';
 import { mergeAndSeal } from '../../../../../src/runner/rebuild.ts';
 import { appendEntry } from '../../../../../src/records/evidence/ledger/append.ts';
 import { parseSigningKey } from '../../../../../src/records/evidence/format/keys.ts';

@@ -31,7 +31,7 @@ test.each<[string, string, (text: string) => string]>([
     'total-loss/journal.jsonl',
     (text) =>
       text
-        .replace('"journal":3', '"journal":2')
+        .replace('"journal":4', '"journal":2')
         .replaceAll('"phase"', '"stage"')
         .replaceAll('"check"', '"verified"'),
   ],

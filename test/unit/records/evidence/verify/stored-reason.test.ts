@@ -1,6 +1,6 @@
 // `verify` prints the reasons that released versions stored in today's words.
 import { expect, test } from 'vitest';
-import { describeStoredReason } from '../../../../../src/records/evidence/verify/stored-reason.ts';
+import { describeStoredReason } from '../../../../../src/formats/stored-reason.ts';
 
 test.for([
   [

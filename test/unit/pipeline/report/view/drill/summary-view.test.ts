@@ -102,10 +102,10 @@ test('a green drill warns of what has lost more than half, and of remarks', () =
   ]);
 });
 
-test.each(['services run', 'the application answers', 'services with restored data were asked'])(
+test.each(['services-run', 'application-answers', 'services-asked'])(
   'a green drill does not say that all is well while "%s" is open',
-  (name) => {
-    expect(buildSummary(greenWith({ name, result: 'unproven', detail: 'web is the one' })).next).toMatch(
+  (kind) => {
+    expect(buildSummary(greenWith({ kind, result: 'unproven', detail: 'web is the one' })).next).toMatch(
       /^No check has failed, but .*web is the one$/,
     );
   },

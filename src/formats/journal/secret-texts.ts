@@ -1,9 +1,9 @@
 // What may be shown today of a text that an older release stored. Its own words and those of other programs can no longer be told apart, so all
 // of them pass the same filter.
-import { discardLeftOut } from '../../../support/redaction/left-out.ts';
-import { knowNames, setKnownAside } from '../../../support/redaction/names.ts';
-import { harmless } from '../../../support/redaction/sentence.ts';
-import { shownScript } from '../../../support/redaction/shell.ts';
+import { discardLeftOut } from '../../support/redaction/left-out.ts';
+import { knowNames, setKnownAside } from '../../support/redaction/names.ts';
+import { harmless } from '../../support/redaction/sentence.ts';
+import { shownScript } from '../../support/redaction/shell.ts';
 
 /** Lines of an error that swarm-drill has written alone. */
 const OWN_LINE = /^(?:what to do: |node: |output:$)/;

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findLess, listFailed, listPassed } from '../../../src/records/evidence/format/as-strict.ts';
-import { identifyCheck, nameInLedger } from '../../../src/model/released-words.ts';
-import { parseJournal, selectEvents } from '../../../src/pipeline/report/journal-reader.ts';
+import { identifyCheck, nameInLedger } from '../../../src/formats/released-words.ts';
+import { parseJournal, selectEvents } from '../../../src/drill/journal-reader.ts';
 import { globSync } from '../../../src/support/backports/backports.ts';
 import { openReleasedProject } from '../../support/released.ts';
 

@@ -2,14 +2,19 @@
 // Nothing is written here.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { NOTHING_STARTED } from '../../../model/released-words.ts';
-import { globSync } from '../../../support/backports/backports.ts';
-import { parseJournal } from '../journal-reader.ts';
-import { buildReadableReport } from '../readable-report.ts';
-import type { Report } from '../schema.ts';
-import { JOURNAL_FILE } from '../write.ts';
-import { type CleanedJournal, cleanJournal } from './journal.ts';
-import { knowOnlyNamesIn, replacing, shownAgain } from './texts.ts';
+import { NOTHING_STARTED } from '../released-words.ts';
+import type { LedgerEntry } from '../../records/evidence/format/ledger.ts';
+import type { ShownReasons } from './ledger-reasons.ts';
+import { globSync } from '../../support/backports/backports.ts';
+import { parseJournal } from '../../drill/journal-reader.ts';
+import { buildReadableReport } from '../../pipeline/report/readable-report.ts';
+import type { Report, Run } from '../../pipeline/report/schema.ts';
+import { JOURNAL_FILE } from '../../pipeline/report/write.ts';
+import { type CleanedJournal, cleanJournal } from '../journal/secrets.ts';
+import { knowOnlyNamesIn, replacing, shownAgain } from '../journal/secret-texts.ts';
+import { buildRun } from '../../pipeline/report/run.ts';
+import { upgradeRun } from '../journal/upgrade.ts';
+import { listHarmlessRuns } from './harmless-runs.ts';
 
 /** Returns the journals of a run that the filter applies to, by the directory of the drill. */
 export const cleanJournals = (run: string): ReadonlyMap<string, CleanedJournal> =>
@@ -26,6 +31,30 @@ export const cleanJournals = (run: string): ReadonlyMap<string, CleanedJournal> 
 export function reportOf(journal: string, name: string): Report {
   const { events, damagedLines } = parseJournal(journal);
   return buildReadableReport(events, { name, damagedLines });
+}
+
+/** Returns a run without the passwords and rows of its journals; undefined if they have none. @param path of its files */
+export function filterRun(path: string, run: Run): Run | undefined {
+  const journals = cleanJournals(path);
+  const drills = run.drills.map((drill) => {
+    const journal = journals.get(drill.name);
+    return journal?.found.length ? reportOf(journal.text, drill.name) : drill;
+  });
+  return drills.every((drill, index) => drill === run.drills[index])
+    ? undefined
+    : upgradeRun(buildRun(drills));
+}
+
+/** @param entries of a ledger, oldest first */
+export function filterReasons(entries: readonly LedgerEntry[]): ShownReasons {
+  const harmless = listHarmlessRuns(entries);
+  const started = new Set(entries.flatMap(({ event, directory }) => (event === 'start' ? directory : [])));
+  return {
+    ofResult: (directory, path, result) =>
+      harmless.has(directory) ? result.reason : shownReason(path, result),
+    ofRemoval: (directory, reason) =>
+      started.has(directory) && !harmless.has(directory) ? shownRemoval(reason) : reason,
+  };
 }
 
 /** Returns a function that hides the values in the names of the run's checks, also where a text quotes a name as JSON. */
@@ -71,7 +100,7 @@ export function shownReason(
 }
 
 /** Returns what may be shown of why a run was removed. If the run could not start, the ledger quotes the error. */
-export function shownRemoval(reason: string): string {
+function shownRemoval(reason: string): string {
   if (!reason.startsWith(NOTHING_STARTED)) return reason;
   using _names = knowOnlyNamesIn([]);
   return NOTHING_STARTED + shownAgain(reason.slice(NOTHING_STARTED.length));

@@ -1,6 +1,6 @@
 // Words that released versions have stored as identifiers: in journals, ledgers, drill files and accepted losses. They never change, and no
 // other file compares a sentence. What people read is written where it is said.
-import type { CheckKind } from './check-kinds.ts';
+import type { CheckKind } from '../model/check-kinds.ts';
 
 /** What checks were called before they had a kind; `*` is the subject. The ledger still calls them so, and so findings keep their history. */
 const NAMES: Readonly<Partial<Record<CheckKind, string>>> = {
@@ -36,7 +36,7 @@ const NAMES: Readonly<Partial<Record<CheckKind, string>>> = {
 };
 
 /** What only the checks of a user's expectations left open. Their name was their subject. */
-const OF_EXPECTATION = 'anything that the expectation does not ask';
+export const OF_EXPECTATION = 'anything that the expectation does not ask';
 
 /** A check as any version has stored it. */
 export interface StoredCheck {
@@ -64,8 +64,7 @@ export function identifyCheck({ name, doesNotProve, kind, subject }: StoredCheck
   return { kind: undefined, subject: undefined };
 }
 
-export const isOfKind = (check: StoredCheck, ...kinds: readonly CheckKind[]): boolean =>
-  kinds.includes(identifyCheck(check).kind as CheckKind);
+export const isExpectation = (check: StoredCheck): boolean => identifyCheck(check).kind === 'expectation';
 
 /** Returns what the ledger calls a check, however it is worded today. */
 export function nameInLedger(check: StoredCheck): string {
@@ -86,3 +85,9 @@ export const NOTHING_IN_BACKUP = 'the backup has nothing in it';
 
 /** With this begins the reason why a run was removed whose request was wrong. */
 export const NOTHING_STARTED = 'nothing was started: ';
+
+// The steps that a report adds to those of its journal. `verify` builds them again, and views know them by these words.
+export const BETWEEN_STEPS = 'between steps';
+export const OWN_CODE = "the drill's own code";
+export const nameOfGroup = ({ length }: readonly unknown[]): string => `${length} parallel steps`;
+export const UNFINISHED = 'not finished when the journal ended';

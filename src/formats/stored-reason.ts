@@ -1,8 +1,8 @@
 // The ledger is signed, so it keeps each reason in the words of the release that wrote it. `verify` prints it in today's words.
-import { displayName } from '../../../model/display-name.ts';
-import { statementOf } from '../../../model/finding.ts';
-import { readStoredText } from '../../../model/stored-text.ts';
-import { count } from '../../../support/count.ts';
+import { displayName } from './display-name.ts';
+import { statementOf } from '../model/finding.ts';
+import { readStoredText } from '../model/stored-text.ts';
+import { count } from '../support/count.ts';
 
 const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
   [

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { listAbsent } from '../../../../src/records/evidence/verify/absent.ts';
-import { readReports } from '../../../../src/records/evidence/verify/reports.ts';
-import { readHistory } from '../../../../src/records/history/history.ts';
-import { NOTHING_STARTED } from '../../../../src/model/released-words.ts';
-import { cleanJournal } from '../../../../src/pipeline/report/published/journal.ts';
-import { shownReason } from '../../../../src/pipeline/report/published/run.ts';
-import { listLeftOut } from '../../../../src/support/redaction/left-out.ts';
-import { forgetKnown, isKnownName, knowNames } from '../../../../src/support/redaction/names.ts';
-import { drillResult, reportsWith, startOf } from '../../../support/history/ledger.ts';
+import { listAbsent } from '../../../src/records/evidence/verify/absent.ts';
+import { readReports } from '../../../src/records/evidence/verify/reports.ts';
+import { readHistory } from '../../../src/records/history/history.ts';
+import { NOTHING_STARTED } from '../../../src/formats/released-words.ts';
+import { cleanJournal } from '../../../src/formats/journal/secrets.ts';
+import { shownReason } from '../../../src/formats/runs/secrets.ts';
+import { listLeftOut } from '../../../src/support/redaction/left-out.ts';
+import { forgetKnown, isKnownName, knowNames } from '../../../src/support/redaction/names.ts';
+import { drillResult, reportsWith, startOf } from '../../support/history/ledger.ts';
 
 const shown = (reason: string): string =>
   shownReason('/no/such/run', drillResult({ verdict: 'not-recovered', reason }));

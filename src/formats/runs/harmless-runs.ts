@@ -1,6 +1,6 @@
 // Which runs of a ledger were written by a release that keeps passwords and rows out of its reasons. The reasons of all others are filtered
 // before they are shown.
-import type { LedgerEntry } from './ledger.ts';
+import type { LedgerEntry } from '../../records/evidence/format/ledger.ts';
 
 /** Returns the directories of those runs. @param entries oldest first */
 export function listHarmlessRuns(entries: readonly LedgerEntry[]): ReadonlySet<string> {

@@ -1,15 +1,16 @@
 // Finds what a journal of an older release shows of passwords and rows, and writes it as today's program would have.
-import type { JournalEvent } from '../../../drill/events.ts';
-import { digestOfFile, recordedText, shown, withPlainDigests } from '../../../drill/shown-text.ts';
-import type { CheckResult } from '../../../model/check.ts';
-import { type EventOf, parseJournal, selectEvents } from '../journal-reader.ts';
-import { isOfKind } from '../../../model/released-words.ts';
-import { parseLoosely } from '../../../support/parse-loosely.ts';
-import { harmless } from '../../../support/redaction/sentence.ts';
-import { shownScript } from '../../../support/redaction/shell.ts';
-import { sha256 } from '../../../support/sha256.ts';
-import { salvageYaml } from '../../../support/yaml.ts';
-import { knowOnlyNamesIn, type Replacements, replacing, shownAgain, withTexts } from './texts.ts';
+import type { JournalEvent } from '../../drill/events.ts';
+import { digestOfFile, recordedText, shown, withPlainDigests } from '../../drill/shown-text.ts';
+import type { CheckResult } from '../../model/check.ts';
+import { type EventOf, parseJournal, selectEvents } from '../../drill/journal-reader.ts';
+import { parseLoosely } from '../../support/parse-loosely.ts';
+import { harmless } from '../../support/redaction/sentence.ts';
+import { shownScript } from '../../support/redaction/shell.ts';
+import { sha256 } from '../../support/sha256.ts';
+import { salvageYaml } from '../../support/yaml.ts';
+import { identifyCheck, OF_EXPECTATION } from '../released-words.ts';
+import { findVersion3Plan } from './version-3/plan.ts';
+import { knowOnlyNamesIn, type Replacements, replacing, shownAgain, withTexts } from './secret-texts.ts';
 
 export interface CleanedJournal {
   readonly text: string;
@@ -19,13 +20,20 @@ export interface CleanedJournal {
   readonly names: Replacements;
 }
 
-/** Returns undefined for a journal that has nothing of a user's: one of today's program, and one of a drill that seeds its own data. */
+/** Returns the text of a journal as reports may show it. */
+export const withoutSecrets = (journal: string): string => cleanJournal(journal)?.text ?? journal;
+
+/** Whether the texts of a journal may have a password or a row. Without its plan, nobody knows. */
+export const mayHaveSecrets = (events: readonly JournalEvent[]): boolean =>
+  (selectEvents(events, 'plan')[0]?.journal ?? 0) < 4 && !findVersion3Plan(events)?.onlyHarmless;
+
+/** Returns undefined for a journal that has nothing of a user's: one that was redacted when it was written, and one of a drill that seeds its own data. */
 export function cleanJournal(journal: string): CleanedJournal | undefined {
-  // The plan is among the first lines, and most journals need no more.
-  if (journal.includes('"onlyHarmless":true')) return undefined;
+  // Most journals need not be parsed for this.
+  if (/"event":"plan","journal":4,|"onlyHarmless":true/.test(journal)) return undefined;
   const { events } = parseJournal(journal);
   const [plan] = selectEvents(events, 'plan');
-  if (typeof plan?.text !== 'string' || !isOfUser(plan)) return undefined;
+  if (typeof plan?.text !== 'string' || !mayHaveSecrets(events) || !isOfUser(plan)) return undefined;
   const text = isWhole(plan)
     ? unlessDamaged(() => recordedText(plan.file, plan.text, plan.stored === true, plainHeader), '…')
     : plan.text;
@@ -97,7 +105,6 @@ function shownNames({ text }: Plan, events: readonly JournalEvent[]): Map<string
   return new Map(names.map(({ check: { name } }) => [name, hide(name)]));
 }
 
-const OF_EXPECTATION = 'anything that the expectation does not ask';
 /** Waits whose reasons are swarm-drill's own. */
 const OWN_WAIT = /^(?:waited .{1,20} for )?the (?:engine|services|tasks|database server|end of)\b/;
 
@@ -132,10 +139,12 @@ function cleanEvent(event: JournalEvent, found: Set<string>): JournalEvent {
 /** Comparisons have numbers and names of tables. Others' words are in what asks a service or follows a runbook, and in what could not be made. */
 function cleanCheck(check: CheckResult, hide: (text: string) => string): CheckResult {
   const { name, result, doesNotProve, detail, differences } = check;
+  const { kind } = identifyCheck(check);
   const repeatsOthers =
     result === 'unproven' ||
     doesNotProve === OF_EXPECTATION ||
-    isOfKind(check, 'services-run', 'runbook-works');
+    kind === 'services-run' ||
+    kind === 'runbook-works';
   if (result === 'pass' || !repeatsOthers || check.comparison) return check;
   const afterName = (text: string): string =>
     text.startsWith(`${name}, got `)
