@@ -115,7 +115,7 @@ describe('on a small disk', needs('root', 'Linux', 'mke2fs', 'zstd', 'python3'),
 
   test('an archive that is copied to the cache is stopped, too', needs('zip', '7-Zip'), async () => {
     const pack =
-      'truncate -s 700M zeros; zip -q -0 -m media.zip zeros; zstd -q --rm media.zip -o srv/fits/media.tar.zst';
+      'truncate -s 700M padding; zip -q -0 -m media.zip padding; zstd -q --rm media.zip -o srv/fits/media.tar.zst';
     await execa('sh', ['-ec', pack], { cwd: project.path });
     const drill = {
       compose: '../fits/compose.yml',

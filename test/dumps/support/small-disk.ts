@@ -20,16 +20,16 @@ while not select.select([0], [], [], 0.005)[0]:
     os.unlink(sys.argv[1] + "/neighbour")
 print(json.dumps({"errors": errors, "least": least}))`;
 
+const CLEAN_UP = 'cat; umount --lazy "$0/disk"; rm -r --one-file-system "$0"';
+
 export async function openSmallDisk() {
   const home = await mkdtemp(join(tmpdir(), 'small-'));
   const path = join(home, 'disk');
   await mkdir(path);
-  await execa('sh', [
-    '-ec',
-    'truncate -s 8G "$0"; mkfs.ext4 -q -m0 "$0"; mount -o loop "$0" "$1"',
-    `${path}.img`,
-    path,
-  ]);
+  // In a session of its own, it outlives a test that is killed, and then sees the end of its input.
+  const cleaner = execa('sh', ['-c', CLEAN_UP, home], { detached: true });
+  const mount = 'truncate -s 8G "$0"; mkfs.ext4 -q -m0 "$0"; mount -o loop "$0" "$1"';
+  await execa('sh', ['-ec', mount, `${path}.img`, path]);
   // Saves building the images.
   await mkdir(join(cacheDirectory(), 'images'), { recursive: true });
   await symlink(join(cacheDirectory(), 'images'), join(path, 'images'));
@@ -50,8 +50,8 @@ export async function openSmallDisk() {
       return { ...result, ...(JSON.parse((await neighbour).stdout) as { errors: number; least: number }) };
     },
     async [Symbol.asyncDispose](): Promise<void> {
-      await execa('umount', ['--lazy', path]);
-      await rm(home, { recursive: true });
+      cleaner.stdin.end();
+      await cleaner;
     },
   };
 }
