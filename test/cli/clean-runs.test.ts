@@ -1,6 +1,6 @@
 // `clean --old-runs`, then `verify`: the evidence holds without the files that were removed, and says which those were.
 import { existsSync } from 'node:fs';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
@@ -38,6 +38,19 @@ test('removes old runs so that the rest verifies, and the removed ones are named
   const page = await readFile(join(reports.path, 'index.html'), 'utf8');
   expect(page).toContain('<a href="2026-11-23T02-15-07Z');
   expect(page).not.toContain(`<a href="${OLD}`);
+});
+
+test('removes the drill files of dumps that were last run before the retention period', async () => {
+  const dumps = join(reports.path, 'dumps');
+  for (const name of ['old', 'new']) {
+    await mkdir(join(dumps, name), { recursive: true });
+    await writeFile(join(dumps, name, 'shop-dump.drill.yml'), '');
+  }
+  await utimes(join(dumps, 'old'), new Date('2026-11-20'), new Date('2026-11-20'));
+  await clean('--dry-run');
+  expect(await readdir(dumps)).toEqual(['new', 'old']);
+  await clean('--signing-key', key);
+  expect(await readdir(dumps)).toEqual(['new']);
 });
 
 test('warns if the ledger is signed and no key is passed, since the removals are not signed then', async () => {

@@ -5,7 +5,12 @@ import { DURATION, parseDuration } from '../../records/evidence/format/duration.
 import { LEDGER_HEAD_FILE } from '../../records/evidence/format/files.ts';
 import { type Plan, readPlan } from '../../records/evidence/format/plan.ts';
 import { readSigningKey } from '../../records/evidence/read-key.ts';
-import { planRetention, removeRuns, signRemovals } from '../../records/nights/overview/retention.ts';
+import {
+  planRetention,
+  removeDumpDrills,
+  removeRuns,
+  signRemovals,
+} from '../../records/nights/overview/retention.ts';
 import { type History, readHistory } from '../../records/history/history.ts';
 import { counts } from '../../records/history/past-run.ts';
 import { updateHistory } from '../../records/nights/overview/update.ts';
@@ -58,6 +63,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
     // Its links to these runs are dead now.
     await updateHistory({ reports, evidence });
   }
+  if (!dryRun) await removeDumpDrills(reports, seconds, utcNow());
   const signed = loaded && !dryRun ? await signRemovals(reports, seconds, utcNow(), loaded.key) : [];
   for (const directory of signed) console.log(`signed: the earlier removal of ${directory}`);
   for (const { directory } of plan.remove)

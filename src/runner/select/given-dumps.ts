@@ -7,6 +7,7 @@ import type { DrillFile } from '../../drill/file-name.ts';
 import { findItem, storesOf } from '../../pipeline/locate/find-stored.ts';
 import { identifyDump, nameOfDump, showsNoDatabase } from '../../pipeline/locate/identify-dump.ts';
 import { isNamedAsDump } from '../../pipeline/locate/search/stored-dumps.ts';
+import { DUMP_DRILLS } from '../../records/nights/overview/retention.ts';
 import { requireKey } from '../../sources/archives/decrypt.ts';
 import { asPattern } from '../../sources/find.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
@@ -62,7 +63,7 @@ export async function writeDumpDrills(
     const fields = [{ from }, { restore: { db: entry } }, { unused }, { tags: [] }];
     const text = fields.map((one) => `${yamlLine(one)}\n`).join('');
     // The drill's process reads the file again, and another run may have a dump that gets the same name.
-    const file = resolve(reports, 'dumps', sha256(text).slice(0, 12), `${name}.drill.yml`);
+    const file = resolve(reports, DUMP_DRILLS, sha256(text).slice(0, 12), `${name}.drill.yml`);
     await mkdir(dirname(file), { recursive: true });
     await writeAtomically(file, text);
     const flags = Object.entries({ '--image': image, '--key': key, '--passphrase-file': passphraseFile });

@@ -1,7 +1,7 @@
 // Removes the files of old runs. The ledger keeps what they were: each removal is an entry of it, so that an auditor sees that nothing
 // was hidden. What is still needed stays, however old it is.
 import { existsSync, readFileSync } from 'node:fs';
-import { readlink, rm } from 'node:fs/promises';
+import { readlink, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { appendEntry } from '../../evidence/ledger/append.ts';
 import { payloadOf } from '../../evidence/format/bundle.ts';
@@ -114,6 +114,18 @@ export async function removeRuns(
         key,
       );
     await rm(join(reports, run.directory), { recursive: true, force: true });
+  }
+}
+
+/** The directory in the reports with the drill files that `run <dump>` writes. */
+export const DUMP_DRILLS = 'dumps';
+
+/** Each run writes its drill file anew, and nothing reads it afterwards. @param now UTC */
+export async function removeDumpDrills(reports: string, keepSeconds: number, now: string): Promise<void> {
+  for (const name of globSync(`${DUMP_DRILLS}/*`, { cwd: reports })) {
+    const directory = join(reports, name);
+    const { mtimeMs } = await stat(directory);
+    if (Date.parse(now) - mtimeMs > keepSeconds * 1000) await rm(directory, { recursive: true, force: true });
   }
 }
 
