@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { MAIN } from '../support/program.ts';
+import { needs } from '../support/needs.ts';
 import { initRestic } from '../support/restic.ts';
 
 const SHOP = `services:
@@ -65,12 +66,33 @@ const EXPECTED = (root: string) => ({
   ],
 });
 
-test('leaves nothing to fill in where the repository shows everything', async () => {
+async function initFromRestic(): Promise<string> {
   const env = { RESTIC_PASSWORD: 'backup-secret', RESTIC_REPOSITORY: join(project, 'repository') };
   await write('backup.env', `RESTIC_PASSWORD=${env.RESTIC_PASSWORD}\n`);
   await initRestic(env.RESTIC_REPOSITORY, env.RESTIC_PASSWORD);
   await execa('restic', ['--no-cache', 'backup', join(project, 'srv')], { env });
-  const drill = await init('--from', 'repository', '--env', 'backup.env');
+  return init('--from', 'repository', '--env', 'backup.env');
+}
+
+test.for(['nightly/shop.zip', 'nightly/last.sql.zip', 'shop/db/last.zip'])(
+  'finds the dump in %s in a repository, and not the one that a user has uploaded',
+  needs('zip', '7-Zip'),
+  async (zip) => {
+    await mkdir(dirname(join(project, 'srv', zip)), { recursive: true });
+    await write('shop.sql', DUMP);
+    for (const path of [zip, 'volumes/shop_uploads/_data/shop.zip'])
+      await execa('zip', [join('srv', path), 'shop.sql'], { cwd: project });
+    await rm(join(project, 'srv/dumps'), { recursive: true });
+    const drill = await initFromRestic();
+    expect(drill).not.toContain('TODO');
+    expect(parse(drill)).toMatchObject({
+      restore: { db: { postgres: join(project, 'srv', zip, 'shop.sql') } },
+    });
+  },
+);
+
+test('leaves nothing to fill in where the repository shows everything', async () => {
+  const drill = await initFromRestic();
   expect(drill).not.toContain('TODO');
   expect(drill).not.toContain('backup-secret');
   expect(parse(drill)).toMatchObject({

@@ -1,5 +1,5 @@
 // Gives each project of a machine its own view of the backup, and reads the small dumps of all in one pass.
-import { isCalledCompressed, isTar } from '../../../support/file-extensions.ts';
+import { isCalledCompressed, isCalledZip, isTar } from '../../../support/file-extensions.ts';
 import { once } from '../../../support/once.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { newestOfEach } from '../../../pipeline/locate/search/candidates.ts';
@@ -71,9 +71,8 @@ export async function divideBackup(
 
 /** One archive of the night may have the dumps of all projects. */
 async function dumpsInArchives(files: readonly Stored[]): Promise<Stored[]> {
-  const archives = tarsAmong(files).filter(
-    ({ path }) => isCalledBackup(path) || /\/(?:backups?|dumps?)\//i.test(path),
-  );
+  const isOfJob = (path: string): boolean => isCalledBackup(path) || /\/(?:backups?|dumps?)\//i.test(path);
+  const archives = tarsAmong(files, (path) => (isTar(path) || isCalledZip(path)) && isOfJob(path));
   const lists = await Promise.all(archives.slice(0, MOST_ARCHIVES).map(({ list }) => list().catch(() => [])));
   return lists.flat().filter(({ file }) => file.type === 'file' && isNamedAsDump(file.path));
 }

@@ -2,6 +2,8 @@
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { findKept, type KeptPlace } from '../../../project/mounts/kept.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import { isCalledZip } from '../../../support/file-extensions.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { type Files, findPlace } from './folders.ts';
 import { dumpFor, findDumps, type StoredDump } from './stored-dumps.ts';
@@ -31,11 +33,34 @@ export async function search(
   stack: StackFacts,
 ): Promise<SearchResult> {
   const places = findKept(stack).filter(({ kind, role }) => kind !== 'anonymous' && role === 'data');
-  const context = { stack, places, archives, tars: tarsAmong(files.values()) };
+  const context = { stack, places, archives, tars: findArchives(files, places, stack) };
   const named = await findNamed(files, context);
-  const hasPlace = (server: ServiceFacts): boolean => places.some((place) => place.server === server);
-  if (neededIn(named, context).length === 0 && undumpedIn(named, stack).every(hasPlace)) return named;
+  // A directory that is named like the volume of a server may hold its packed dump instead.
+  const isCopied = (server: ServiceFacts): boolean => {
+    const own = places.filter((place) => place.server === server);
+    const folders = foldersOf(files, own, stack);
+    return own.length > 0 && !context.tars.some(({ path }) => folders.some((one) => isWithin(path, one)));
+  };
+  if (neededIn(named, context).length === 0 && undumpedIn(named, stack).every(isCopied)) return named;
   return openOthers(named, context);
+}
+
+const foldersOf = (files: Files, places: readonly KeptPlace[], stack: StackFacts): string[] =>
+  places.flatMap((place) => findPlace(files, place, stack)).map(({ path }) => path);
+
+/** A zip with any name counts, unless it is among the files of an application. Those named after the stack are opened first. */
+function findArchives(files: Files, places: readonly KeptPlace[], stack: StackFacts): Tar[] {
+  const called = tarsAmong(files.values());
+  const ofApplications = foldersOf(
+    files,
+    places.filter(({ server }) => !server),
+    stack,
+  );
+  const isOutside = (path: string): boolean => !ofApplications.some((one) => isWithin(path, one));
+  const zips = tarsAmong(files.values(), (path) => isCalledZip(path) && isOutside(path))
+    .filter(({ series }) => !called.some((one) => one.series === series))
+    .sort((a, b) => Number(b.path.includes(stack.name)) - Number(a.path.includes(stack.name)));
+  return [...called, ...zips];
 }
 
 async function findNamed(files: Files, context: SearchContext): Promise<SearchResult> {

@@ -36,11 +36,11 @@ export const bareNameOf = (path: string): string => withoutArchiveExtension(posi
 export const isCalledBackup = (path: string): boolean =>
   /backup|bkp|dump|export|\d{6}|\d\d-\d\d/i.test(posix.basename(path));
 
-const isArchive = (path: string): boolean =>
+const isCalledArchive = (path: string): boolean =>
   isTar(path) || (isCalledZip(path) && (isCalledBackup(path) || posix.dirname(path) === '/'));
 
-/** Returns the newest tar of each series among the files of a store. */
-export function tarsAmong(files: Iterable<Stored>): Tar[] {
+/** Returns the newest tar of each series among the files of a store. @param isArchive default: tars, and zips that are named as a backup */
+export function tarsAmong(files: Iterable<Stored>, isArchive = isCalledArchive): Tar[] {
   const tars = [...files]
     .filter(({ file }) => file.type === 'file' && file.bytes > 0 && isArchive(file.path))
     .toSorted((a, b) => b.file.changedAt - a.file.changedAt);
