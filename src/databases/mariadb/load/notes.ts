@@ -38,7 +38,7 @@ const MESSAGE = /^(?:mysqldump|mariadb-dump): .*/;
 const NAMES = /^(?:\/\*!\d+ )?SET NAMES '?(\w+)/i;
 const USE = /^USE `((?:[^`]|``)+)`;/;
 const LINES =
-  /^(?:-- (?:MySQL|MariaDB|Adminer|Dump completed|\d{4}-)|(?:\/\*!\d+ )?SET |USE |mysqldump: |mariadb-dump: ).*/gim;
+  /^(?:-- (?:MySQL|MariaDB|Adminer|Dump completed|\d{4}-)|(?:\/\*!\d+ )?SET |USE |mysqldump: |mariadb-dump: ).*|^(INSERT|REPLACE) /gim;
 /** More of a line is of no interest. */
 const WIDTH = 300;
 
@@ -54,6 +54,8 @@ export class DumpNotes {
   /** How often each frame has begun and not ended. */
   readonly #open: Map<Frame, number>;
   readonly #mayLackEnd: boolean;
+  /** Whether a script has added rows after the last end. */
+  #endsWithRows = false;
 
   /** @param head first bytes of the dump */
   constructor(head: Buffer) {
@@ -74,7 +76,7 @@ export class DumpNotes {
 
   /** One that was written without comments and settings does not show its end. */
   get isKnownComplete(): boolean {
-    return this.#open.size > 0 && !this.#lacksEnd;
+    return this.#open.size > 0 && !this.#lacksEnd && !this.#endsWithRows;
   }
 
   /** Passes the dump on as it is. */
@@ -91,14 +93,19 @@ export class DumpNotes {
   }
 
   #read(text: string): void {
-    for (const [line] of text.matchAll(LINES)) {
+    for (const [line, addsRows] of text.matchAll(LINES)) {
+      this.#endsWithRows ||= addsRows !== undefined;
+      if (addsRows !== undefined) continue;
       const [, characterSet] = NAMES.exec(line) ?? [];
       if (characterSet !== undefined) this.characterSets.add(characterSet);
       const [, used = ''] = USE.exec(line) ?? [];
       this.databases.add(unquoteName(Buffer.from(used, 'latin1').toString()));
       if (!this.#isMarked) continue;
-      for (const [frame, open] of this.#open)
-        this.#open.set(frame, open + Number(frame.begins.test(line)) - Number(frame.ends.test(line)));
+      for (const [frame, open] of this.#open) {
+        const ends = frame.ends.test(line);
+        if (ends) this.#endsWithRows = false;
+        this.#open.set(frame, open + Number(frame.begins.test(line)) - Number(ends));
+      }
       this.message ??= MESSAGE.exec(line)?.[0].slice(0, WIDTH);
     }
   }

@@ -28,6 +28,11 @@ test.for([1, 2, 13, 10_000])('knows whether a dump has its end, in pieces of %i 
   expect(await read(ROWS, bytes)).toMatchObject({ isCutOff: false, isKnownComplete: false });
 });
 
+test('knows no end of rows that a script added after the dump', async () => {
+  expect(await read(BEGIN + ROWS + END + ROWS)).toMatchObject({ isCutOff: false, isKnownComplete: false });
+  expect(await read(BEGIN + ROWS + END + BEGIN + ROWS + END)).toMatchObject({ isKnownComplete: true });
+});
+
 test('takes what is in the rows of another program for text', async () => {
   const text = `CREATE TABLE a (b text);\nINSERT INTO a VALUES ('${BEGIN}mysqldump: Got error');\n`;
   expect(await read(text)).toMatchObject({ isCutOff: false, message: undefined });
