@@ -35,15 +35,17 @@ def run(database):
     if not database.execute("SELECT count(*) FROM pragma_function_list WHERE name = 'unistr'").fetchone()[0]:
         # Newer programs write control characters with it.
         database.create_function("unistr", 1, unistr, deterministic=True)
+    cursor = database.cursor()
     failed = {}
     statement = ""
     for line in sys.stdin:
         # The program drops this character, too.
         statement += line.replace("\r\n", "\n")
         if ";" in line and sqlite3.complete_statement(statement):
-            execute(database, statement, failed)
+            execute(cursor, statement, failed)
             statement = ""
-    execute(database, statement, failed)
+    execute(cursor, statement, failed)
+    cursor.close()
     if database.in_transaction:
         raise sqlite3.DatabaseError("the dump ends too early: it has no COMMIT")
     if failed:
@@ -51,18 +53,18 @@ def run(database):
         raise sqlite3.DatabaseError(*reversed(failed))
 
 
-def execute(database, statements, failed):
+def execute(cursor, statements, failed):
     """Keeps the reason of what fails. Most of the time, there is one statement."""
     while statements:
         one, statements = statements, ""
         try:
-            database.execute(one)
+            cursor.execute(one)
         except (sqlite3.Error, sqlite3.Warning) as error:
             if "one statement at a time" in str(error):
                 end = one.index(";") + 1
                 while not sqlite3.complete_statement(one[:end]):
                     end = one.index(";", end) + 1
-                execute(database, one[:end], failed)
+                execute(cursor, one[:end], failed)
                 statements = one[end:]
             elif len(failed) < MOST:
                 failed[reason(error)] = None
@@ -132,7 +134,8 @@ try:
             file.write(sys.stdin.buffer.read(log))
         with open(part, "wb") as file:
             shutil.copyfileobj(sys.stdin.buffer, file, 1 << 20)
-    database = sqlite3.connect(part, isolation_level=None)
+    # No statement of a dump is repeated, so a cache of statements only costs time.
+    database = sqlite3.connect(part, isolation_level=None, cached_statements=0)
     if kind == "sql":
         run(database)
         # A dump writes virtual tables into the schema, which only a new connection reads.

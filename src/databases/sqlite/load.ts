@@ -18,6 +18,8 @@ const readProgram = (): string => readFileSync(join(import.meta.dirname, 'load-s
 const REFUSED = 3;
 /** An application may bring these along, and the SQLite of the drill lacks them. */
 const OF_OTHER_BUILD = /no such (?:module|collation sequence|tokenizer)|unknown function|no such function/;
+/** The body of a trigger also starts with BEGIN. */
+const BEGINS_TRANSACTION = /^BEGIN(?: DEFERRED| IMMEDIATE| EXCLUSIVE)?(?: TRANSACTION)?;/im;
 const AS_FILES =
   'The database needs an extension that the SQLite of swarm-drill lacks. In the drill file, use `files` instead of `sqlite` to restore the directory that contains the database. Then check the data through the application, with `expect`.';
 
@@ -81,7 +83,7 @@ export async function loadSqlite(
     rows: rows.reduce((sum, one) => sum + one, 0),
     counted: { amounts: { tables }, flaws: {}, definitions },
     // Only a transaction has an end that can be missing.
-    isKnownComplete: kind === 'sqlite' || /^BEGIN\b/m.test(head.toString('latin1')),
+    isKnownComplete: kind === 'sqlite' || BEGINS_TRANSACTION.test(head.toString('latin1')),
     ...warnOf(fullTextDiffers ? [found('dump-full-text-index-stale')] : []),
   };
 }
