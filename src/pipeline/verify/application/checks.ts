@@ -109,6 +109,20 @@ async function findComplete({ findFolders, isAsInProduction }: RestoredApplicati
   return { folders, isAll: all.length > 0 && folders.length === all.length };
 }
 
+/** Returns the `observe` of a check that needs the services to have started. @param subject as for `readPast` */
+const afterStartUp = (
+  application: RestoredApplication,
+  memory: Remembering,
+  subject: string,
+  judge: (past: Past) => Promise<Judged>,
+): Check['observe'] =>
+  once(async () => {
+    const past = await readPast(subject, memory);
+    return awaitServices(application, memory)
+      .then(() => judge(past))
+      .then(past.conclude, notMade);
+  });
+
 /** @param loaded what each server had before the application started */
 export const checkOfDatabases = (
   application: RestoredApplication,
@@ -119,12 +133,9 @@ export const checkOfDatabases = (
   ...NO_NEW_DATABASE,
   required: true,
   covers: [],
-  observe: once(async () => {
-    const past = await readPast('/databases', memory);
-    return awaitServices(application, memory)
-      .then(() => checkDatabases(application.session, loaded, past))
-      .then(past.conclude, notMade);
-  }),
+  observe: afterStartUp(application, memory, '/databases', (past) =>
+    checkDatabases(application.session, loaded, past),
+  ),
 });
 
 export const checkOfLogins = (application: RestoredApplication, memory: Remembering): Check => ({
@@ -132,12 +143,7 @@ export const checkOfLogins = (application: RestoredApplication, memory: Remember
   ...DATABASE_LOGINS,
   required: true,
   covers: [],
-  observe: once(async () => {
-    const past = await readPast('/logins', memory);
-    return awaitServices(application, memory)
-      .then(() => checkLogins(application, past))
-      .then(past.conclude, notMade);
-  }),
+  observe: afterStartUp(application, memory, '/logins', (past) => checkLogins(application, past)),
 });
 
 /** Waits until the services have finished starting, as far as they can. */

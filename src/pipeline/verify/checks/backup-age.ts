@@ -16,7 +16,7 @@ const RECENT = 8 * DAY;
 const LONGEST_INTERVAL = 32 * DAY;
 
 /** Returns how old the newest backup may be without an RPO, in seconds. @param times when each backup was made, in ms since 1970 */
-export function limitWithoutRpo(times: readonly number[]): number {
+function limitWithoutRpo(times: readonly number[]): number {
   const [newest = 0, ...earlier] = [...new Set(times)].map((time) => time / 1000).sort((a, b) => b - a);
   const recent = [newest, ...earlier.filter((time, index) => index === 0 || newest - time <= RECENT)];
   const intervals = recent.slice(1).map((time, index) => (recent[index] ?? time) - time);
