@@ -1,5 +1,5 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
-import { acceptCommand, isOfPurges, matchesPattern, readAccepted } from '../trends/accepted.ts';
+import { acceptCommand, matchesPattern, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights, rememberCheckNight } from '../trends/check-nights.ts';
 import { contentsFile } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
@@ -23,8 +23,6 @@ export interface Finding extends Coded {
   readonly coveredBy?: number;
   /** The same for a wide acceptance: see `isWide`. Default: `coveredBy`. */
   readonly coveredByWide?: number;
-  /** Set for a table that may be a queue or a cache: an acceptance of its recurring purges confirms that. */
-  readonly mayBeQueue?: boolean;
 }
 
 /** Returns a `Past` that also turns the findings into remarks that production shares. */
@@ -90,22 +88,14 @@ export async function readPast(
   // The comparison with production looks at everything each night, so a loss that it does not find is over.
   const isComplete = subject.startsWith('/production/');
   const nights = file === undefined ? [] : await readCheckNights(file, subject);
-  const ofDrill = await readAccepted(drillFile);
-  const all = ofDrill.filter(({ of }) => of === subject);
+  const all = (await readAccepted(drillFile)).filter(({ of }) => of === subject);
   const accepted = all.filter((one) => one.recurring !== undefined || !isOver(one, nights));
   const acceptedOnce = all.flatMap(({ once, name }) => (once ? name : []));
   return {
     usual: nights.at(-1)?.usual ?? {},
     isUpgrade,
     settle(finding) {
-      const consent =
-        accepted.findLast((one) => covers(one, finding)) ??
-        ofDrill.findLast(
-          (one) =>
-            finding.mayBeQueue &&
-            isOfPurges(one) &&
-            matchesPattern(`${one.of}/${one.recurring}`, finding.thing),
-        );
+      const consent = accepted.findLast((one) => covers(one, finding));
       return consent && finding.is !== 'remark' ? asAccepted(finding, consent) : finding;
     },
     async conclude(judged) {

@@ -1,5 +1,6 @@
 // Compares the restore with the manifest that the backup job wrote in production.
 import type { Production } from '../trends/production.ts';
+import { readAccepted } from '../trends/accepted.ts';
 import { contentsFile, readContents } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Manifest } from '../production/manifest/format.ts';
@@ -99,8 +100,8 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
     async observe() {
       const history =
         reports === undefined ? {} : await readContents(contentsFile(reports, toDrillFile(drillFile).name));
-      const pairs = await databases();
-      return observe('databases', (past) => judgeDatabases(pairs, history, forRunner(past)));
+      const [pairs, accepted] = await Promise.all([databases(), readAccepted(drillFile)]);
+      return observe('databases', (past) => judgeDatabases(pairs, history, forRunner(past), accepted));
     },
   };
   const projects = matchProjects(manifests, asked.stacks);

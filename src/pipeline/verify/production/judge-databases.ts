@@ -4,25 +4,26 @@ import { compareWithProduction } from '../trends/production.ts';
 import type { Remembered } from '../trends/remembered.ts';
 import { BECAUSE } from '../trends/wording/because.ts';
 import { leastToCover } from '../../../formats/wide-acceptances.ts';
-import type { Change, Contents } from '../../../model/contents.ts';
+import type { Accepted, Change, Contents } from '../../../model/contents.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { DatabasePair } from './databases.ts';
 import { toDoubts } from './failures.ts';
 import { describeComparedCounts, found, WITHOUT_COUNT } from './wording/databases.ts';
 
-/** @param history shows how fast each table changes */
+/** @param history shows how fast each table changes @param accepted all that the drill has, for tables that are purged regularly */
 export function judgeDatabases(
   pairs: readonly DatabasePair[],
   history: Remembered,
   { settle }: Pick<Past, 'settle'>,
+  accepted: readonly Accepted[] = [],
 ): Judged {
   const unknown = pairs.flatMap((pair) => pair.unknown ?? []);
   const tables = pairs.flatMap(({ production, restored }) =>
     Object.keys((restored && production.amounts.tables) ?? {}).map((name) => production.tables?.[name]),
   );
   const estimated = tables.filter((one) => one?.isEstimate ?? one?.isUnknown).length;
-  const findings = pairs.flatMap((pair) => findMissing(pair, history[pair.name] ?? [])).map(settle);
+  const findings = pairs.flatMap((pair) => findMissing(pair, history[pair.name] ?? [], accepted)).map(settle);
   const compared = pairs.reduce((sum, pair) => sum + countCompared(pair), 0);
   const remarks = pairs.flatMap((pair) => (pair.hasFailed ? [] : (pair.unknown ?? [])));
   return {
@@ -55,7 +56,11 @@ const countsOf = ({ production }: DatabasePair): number[] =>
 const countCompared = (pair: DatabasePair): number =>
   pair.missingDatabases.length + (isUncounted(pair) ? 0 : countsOf(pair).length);
 
-function findMissing(pair: DatabasePair, history: readonly Contents[]): Finding[] {
+function findMissing(
+  pair: DatabasePair,
+  history: readonly Contents[],
+  accepted: readonly Accepted[],
+): Finding[] {
   const { name: server, production, restored, missingDatabases, takenAt = new Date() } = pair;
   const databases = missingDatabases.map(({ name, tables, rows }) =>
     wholeLoss(
@@ -69,9 +74,10 @@ function findMissing(pair: DatabasePair, history: readonly Contents[]): Finding[
       : [wholeLoss(server, found('production-data-not-restored', { subject: server }))];
   const now: Contents = { ...restored, takenAt: takenAt.toISOString(), backup: '', release: '' };
   const before = history.filter((one) => one.takenAt < now.takenAt);
+  const own = accepted.filter(({ of }) => of === server);
   return [
     ...databases,
-    ...compareWithProduction(production, now, before).map((change) => toFinding(server, change, now)),
+    ...compareWithProduction(production, now, before, own).map((change) => toFinding(server, change, now)),
   ];
 }
 
@@ -88,6 +94,5 @@ function toFinding(server: string, change: Change, now: Contents): Finding {
     // An estimate drifts by a tenth.
     coveredBy: change.because === BECAUSE.unconfirmedEstimate ? percent - 10 : percent,
     coveredByWide: leastToCover(percent),
-    mayBeQueue: change.because === BECAUSE.namedLikeQueue,
   };
 }

@@ -42,7 +42,3 @@ export function acceptCommand(drill: string, thing: string, reports = DEFAULT_RE
   const options = resolve(reports) === resolve(DEFAULT_REPORTS) ? [] : [`--reports=${reports}`];
   return `${programFrom(process.cwd())} accept ${commandLine([drill, thing, ...options])} --because "<reason>"`;
 }
-
-/** Whether somebody has accepted that a table loses its rows again and again, as a queue or a cache does. */
-export const isOfPurges = ({ kind, recurring, now }: Accepted): boolean =>
-  kind === 'tables' && recurring !== undefined && now !== null;

@@ -3,7 +3,7 @@ import type { Observation } from '../../../model/check.ts';
 import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../model/observation.ts';
-import { isOfPurges, matchesPattern } from './accepted.ts';
+import { matchesPattern } from './accepted.ts';
 import { describeChanges, type ListedChange } from './change-facts.ts';
 import { isOfOneObject } from './change-finding.ts';
 import { compareContents, partMissing } from './compare.ts';
@@ -79,8 +79,15 @@ function countComparable({ now, before, production }: Compared, changes: readonl
   return keys.size;
 }
 
-const findShortfalls = ({ production, now, before }: Compared): readonly Change[] =>
-  production ? compareWithProduction(production, now, before) : [];
+const findShortfalls = ({ of, production, now, before, accepted }: Compared): readonly Change[] =>
+  production
+    ? compareWithProduction(
+        production,
+        now,
+        before,
+        accepted.filter((one) => one.of === of),
+      )
+    : [];
 
 /** Returns the kinds of change that production's numbers can show. */
 export const kindsIn = (production: Production | undefined): string[] => [
@@ -91,8 +98,7 @@ export const kindsIn = (production: Production | undefined): string[] => [
 /** What a backup leaves out on purpose is missing next to production each night, until one has it again. */
 function coversShortfall(consent: Accepted, change: Change, before: readonly Contents[]): boolean {
   const { ofProduction, kind, name, once, recurring, takenAt } = consent;
-  const isKnownQueue = isOfPurges(consent) && change.because === BECAUSE.namedLikeQueue;
-  if (!(ofProduction ?? isKnownQueue) || kind !== change.kind) return false;
+  if (!ofProduction || kind !== change.kind) return false;
   if (recurring !== undefined) return matchesPattern(recurring, change.name);
   const isOver = once && before.some((one) => one.takenAt > takenAt && !one.belowProduction?.includes(name));
   return name === change.name && !isOver && partMissing(change) <= partMissing(consent) * (once ? 1 : 2);

@@ -1,5 +1,5 @@
 // Compares a restored database or volume with production's own counts, from a manifest or a `*.counts` file.
-import type { AmountKind, Change, Contents, Counted, Numbers } from '../../../model/contents.ts';
+import type { Accepted, AmountKind, Change, Contents, Counted, Numbers } from '../../../model/contents.ts';
 import { largestFirst } from './compare.ts';
 import { ALL, total } from './count-files.ts';
 import { judgeShortfall, type TableFacts, type Timing } from './tolerance.ts';
@@ -14,11 +14,13 @@ export interface Production extends Counted, Timing {
  * Returns what production had and the backup lacks, the largest loss first. A shortfall that writes between the count and the backup
  * explain is returned too, with its reason.
  * @param before earlier backups, oldest first; they show how fast each table changes
+ * @param accepted of this service or volume
  */
 export function compareWithProduction(
   production: Production,
   now: Contents,
   before: readonly Contents[] = [],
+  accepted: readonly Accepted[] = [],
 ): readonly Change[] {
   const changes: Change[] = [];
   for (const [kind, numbers] of Object.entries(production.amounts) as [AmountKind, Numbers][]) {
@@ -36,7 +38,7 @@ export function compareWithProduction(
       const judged =
         isGone || programs?.[name] !== undefined
           ? { isLoss: true }
-          : judgeShortfall({ ...facts, kind, name, had, has: has ?? 0 }, production, before);
+          : judgeShortfall({ ...facts, kind, name, had, has: has ?? 0 }, production, before, accepted);
       changes.push({ kind, name, before: had, now: has, since: now.takenAt, ofProduction: true, ...judged });
     }
   }

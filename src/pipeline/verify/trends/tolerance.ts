@@ -1,5 +1,6 @@
 // Decides whether production's own writes, between its count and the backup, explain why the backup has fewer rows or files.
-import type { AmountKind, Change, Contents } from '../../../model/contents.ts';
+import type { Accepted, AmountKind, Change, Contents } from '../../../model/contents.ts';
+import { matchesPattern } from './accepted.ts';
 import { KNOWN_AFTER, stepsOf } from './series.ts';
 import { BECAUSE } from './wording/because.ts';
 
@@ -41,11 +42,12 @@ const RARE = 20 * 365;
 /** Not every database counts deletions. A name like these is then the only hint of a drained queue, and lowers red to a doubt. */
 const TRANSIENT = /cache|queue|(?:^|[._])(?:job|session|lock)s?$/i;
 
-/** @param before earlier backups, oldest first */
+/** @param before earlier backups, oldest first @param accepted of this service or volume */
 export function judgeShortfall(
   shortfall: Shortfall,
   { gap, isExact }: Timing,
   before: readonly Contents[],
+  accepted: readonly Accepted[],
 ): Pick<Change, 'isLoss' | 'isDoubt' | 'because'> {
   const { kind, name, had, has, isEstimate, deleted } = shortfall;
   const history = before
@@ -64,8 +66,20 @@ export function judgeShortfall(
   if (has * 2 >= had && had - has <= writable(shortfall, past, gap))
     return { isLoss: false, because: BECAUSE.writtenBetween };
   const mayBeQueue = TRANSIENT.test(name) && had - has <= BATCH && (has > 0 || deleted !== 0);
-  return { isLoss: true, ...(mayBeQueue && { isDoubt: true, because: BECAUSE.namedLikeQueue }) };
+  if (!mayBeQueue) return { isLoss: true };
+  const purge = accepted.findLast((one) => isPurgeOf(shortfall, one));
+  return purge
+    ? { isLoss: false, because: BECAUSE.accepted(purge.because) }
+    : { isLoss: true, isDoubt: true, because: BECAUSE.namedLikeQueue };
 }
+
+/** Somebody has accepted that the table loses its rows again and again. That confirms what its name suggests. */
+const isPurgeOf = ({ kind, name }: Shortfall, { recurring, ...consent }: Accepted): boolean =>
+  kind === 'tables' &&
+  consent.kind === kind &&
+  consent.now !== null &&
+  recurring !== undefined &&
+  matchesPattern(recurring, name);
 
 /** A queue does not drain just before every backup of a week: such a table is excluded. */
 const isAlwaysMissing = ({ name }: Shortfall, before: readonly Contents[]): boolean =>

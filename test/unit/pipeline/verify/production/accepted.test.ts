@@ -1,5 +1,6 @@
 // What an acceptance covers of the rows and files that production has and the backup lacks.
 import { expect, test } from 'vitest';
+import type { Accepted } from '../../../../../src/model/contents.ts';
 import { emptyPair } from '../../../../../src/pipeline/verify/production/database-pair.ts';
 import type { ComparedMount } from '../../../../../src/pipeline/verify/production/compare-mount.ts';
 import { compareFiles } from '../../../../../src/pipeline/verify/production/compare-files.ts';
@@ -72,3 +73,26 @@ test('far fewer rows than an estimate are inconclusive, until somebody accepts a
   await accept('the statistics are stale');
   expect([await drill(3900), await drill(1000)]).toEqual(['pass', 'unproven']);
 });
+
+test.for([
+  ['objectcache', 'db', 'pass'],
+  ['objectcache', 'other', 'unproven'],
+  ['orders', 'db', 'fail'],
+] as const)(
+  '%s is purged before the backup, and its purges are accepted for %s',
+  async ([name, of, result]) => {
+    const { night } = await openNights('/production/databases');
+    const counted = (rows: number) => ({ amounts: { tables: { [name]: rows } }, flaws: {} });
+    const pair = { ...emptyPair('db'), production: counted(19), restored: counted(7) };
+    const purges = {
+      of,
+      kind: 'tables',
+      name,
+      recurring: name,
+      before: 55,
+      now: 7,
+      because: 'a cache',
+    } as Accepted;
+    expect(await night((past) => judgeDatabases([pair], {}, past, [purges]))).toMatchObject({ result });
+  },
+);
