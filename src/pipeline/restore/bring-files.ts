@@ -6,6 +6,11 @@ import { homeOf, type Session } from '../deploy/session.ts';
 import { type Arrived, compareArrived, createDestination, fill } from './files.ts';
 import { putMountedFile } from './write-mounted-file.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
+import { minutes } from '../../support/clock.ts';
+import { scaled } from '../../support/timeout-scale.ts';
+
+/** The services wait for the check of the SQLite files. */
+const AT_REST_LIMIT = minutes(10);
 
 export async function putFiles(
   session: Session,
@@ -25,7 +30,7 @@ export async function inspectArrived(
 ): Promise<Arrived & { readonly kind: 'files' }> {
   const name = mounted ? posix.dirname(source) : source;
   const volume = { swarm: session.swarm, node: homeOf(session, services), name };
-  const atRest = await checkAtRest(volume, forRunbook ? [] : arrived.paged).catch(
+  const atRest = await checkAtRest(volume, forRunbook ? [] : arrived.paged, scaled(AT_REST_LIMIT)).catch(
     (error: unknown) => error as Error,
   );
   return { ...arrived, kind: 'files', atRest };

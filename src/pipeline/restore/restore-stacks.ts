@@ -104,6 +104,8 @@ interface RestoreOptions {
   readonly artifacts?: Artifacts;
   /** Whether `onArtifact` gets the digests of files. Default true. */
   readonly hasDigests?: boolean;
+  /** Whether SQLite files get an integrity check before the services start. A job drill compares their rows instead. Default true. */
+  readonly checksAtRest?: boolean | undefined;
   /** How long database servers may take to start. */
   readonly limit: Seconds;
   /** Restores and compares the files of an entry. Default: `putFiles`, which needs an empty directory. */
@@ -127,6 +129,7 @@ export async function restoreData(
     onArtifact,
     artifacts = { volumes: [], servers: [] },
     hasDigests = true,
+    checksAtRest = true,
     limit,
     restoreFiles = (one) => putFiles(session, one),
     beforeServers,
@@ -136,6 +139,8 @@ export async function restoreData(
   const servers: StoredTarget<DumpTarget>[] = [];
   const loads: StoredTarget<LoadTarget>[] = [];
   const filling = new Map<string, Promise<void>>();
+  const inspect = async (one: StoredTarget<FilesTarget>, arrived: Arrived): Promise<RestoredEntry> =>
+    checksAtRest ? inspectArrived(session, one, arrived) : { ...arrived, kind: 'files' };
   // Alone: the time of a whole restore is estimated from theirs.
   for (const one of stored) {
     const { target, part } = one;
@@ -143,7 +148,7 @@ export async function restoreData(
     const arrived = await step(`restore a part of ${target.name}`, () =>
       putPart(session, { ...one, target }, { part, onArtifact }),
     );
-    entries.set(target.name, await inspectArrived(session, { ...one, target }, arrived));
+    entries.set(target.name, await inspect({ ...one, target }, arrived));
   }
   const targets = stored.map(({ target }) => target);
   const loadsBeside = (source: string): boolean =>
@@ -163,7 +168,7 @@ export async function restoreData(
         step(`restore ${name}`, async () => {
           const put = () => restoreFiles({ ...one, target });
           const arrived = await (loadsBeside(target.source) ? inBackground(put) : put());
-          entries.set(name, await inspectArrived(session, { ...one, target }, arrived));
+          entries.set(name, await inspect({ ...one, target }, arrived));
         }),
       );
     else if (target.kind === 'load') loads.push({ ...one, target });

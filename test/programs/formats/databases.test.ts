@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test, type TestContext } from 'vitest';
 import type { DatabaseAtRest } from '../../../src/pipeline/verify/application/formats/read-formats.ts';
-import { withAtRest } from '../../../src/pipeline/verify/application/judge-files.ts';
+import { judgeFiles, withAtRest } from '../../../src/pipeline/verify/application/judge-files.ts';
+import { openNights } from '../../support/past.ts';
 import { brokenPaths, createFolder, pythonOrUnproven } from './folder.ts';
 
 const FILL = `
@@ -27,9 +28,13 @@ async function withDatabase(context: TestContext, ...lines: string[]) {
 }
 
 const AT_REST = join(import.meta.dirname, '../../../src/pipeline/verify/application/formats/at_rest.py');
-const readAtRest = async (context: TestContext, path: string): Promise<DatabaseAtRest[]> =>
+const readAtRest = async (context: TestContext, path: string, seconds = 60): Promise<DatabaseAtRest[]> =>
   JSON.parse(
-    (await execa(pythonOrUnproven(context), ['-B', AT_REST, path], { input: '["a.db", "gone"]' })).stdout,
+    (
+      await execa(pythonOrUnproven(context), ['-B', AT_REST, path], {
+        input: JSON.stringify({ paths: ['a.db', 'gone'], seconds }),
+      })
+    ).stdout,
   ) as DatabaseAtRest[];
 
 test('finds a copy whose table is older than its index, although each page is whole', async (context) => {
@@ -49,6 +54,24 @@ test('finds a copy whose table is older than its index, although each page is wh
     kinds: { databases: { read: 1, broken: 1 } },
     examples: [{ path: 'a.db', reason: expect.stringContaining('missing from index') }],
   });
+});
+
+test('ends a check at rest that takes too long, and leaves the verdict open', async (context) => {
+  const { read, path } = await withDatabase(
+    context,
+    "db.create_function('zeroblob', 1, lambda _: b'', deterministic=True)",
+    // The real function takes many seconds to compute the entries of this index.
+    "db.execute('CREATE INDEX slow ON notes (length(hex(zeroblob(20000000 + length(text)))))')",
+  );
+  const { night, accept } = await openNights();
+  const later = await read();
+  const judge = async (unchecked: number) =>
+    night((past) => judgeFiles([{ name: 'data', read: later, unchecked }], past));
+  expect(await readAtRest(context, path, 0.2)).toEqual([{ path: 'a.db', isUnchecked: true }]);
+  expect(await judge(0)).toMatchObject({ result: 'pass' });
+  expect(await judge(1)).toMatchObject({ result: 'unproven', reasons: [{ code: 'sqlite-files-unchecked' }] });
+  await accept('it is copied while the application is stopped');
+  expect(await judge(1)).toMatchObject({ result: 'pass' });
 });
 
 test('passes an index that calls a function of the application', async (context) => {

@@ -42,11 +42,10 @@ export async function restoreAll(
     snapshot = await readBeforeStart(session, data, { targets: read.targets, recorder, only: queried });
   };
   await pause('prepare the empty nodes', () => prepareSwarm(read, restorer, { swarm, found }));
-  const stacks = await restoreBackup(read, restorer, { swarm, found, onArtifact, beforeStart }).catch(
-    (error: unknown) => {
-      throw nameLostData(error, found);
-    },
-  );
+  const hooks = { onArtifact, checksAtRest: false, beforeStart };
+  const stacks = await restoreBackup(read, restorer, { swarm, found, ...hooks }).catch((error: unknown) => {
+    throw nameLostData(error, found);
+  });
   reportFact({ event: 'adapted', differences: stacks.data.differences });
   const { session } = stacks;
   // A runbook starts the application itself, and may give the services new passwords.

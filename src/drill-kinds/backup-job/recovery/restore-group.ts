@@ -95,7 +95,7 @@ async function replaceData(
   const data = await restoreData(
     session,
     { stored, externals: [], swarm: undefined },
-    { onArtifact, limit },
+    { onArtifact, checksAtRest: false, limit },
   ).catch((error: unknown) => {
     throw nameLostData(error, backup.found);
   });

@@ -53,7 +53,7 @@ export async function prepareSwarm(
 export async function restoreBackup(
   read: ReadDrill,
   restorer: Restorer,
-  { onArtifact, beforeStart, ...empty }: OnEmptySwarm & RestoreHooks,
+  { onArtifact, checksAtRest, beforeStart, ...empty }: OnEmptySwarm & RestoreHooks,
 ): Promise<RestoredStacks> {
   const { file, drill, runbook, targets, knownStacks } = read;
   const { found } = empty;
@@ -62,7 +62,7 @@ export async function restoreBackup(
   // Parse the expectations first, so that a mistake in one ends the drill before the slow restore.
   const early = namesStacks(drill) ? questionsOf(read, planned, found.stored) : undefined;
   const began = monotonic();
-  const { data, ...by } = await restorer.restore(planned, found, { onArtifact, beforeStart });
+  const { data, ...by } = await restorer.restore(planned, found, { onArtifact, checksAtRest, beforeStart });
   const startedAt = monotonic();
   const { session, forQuestions } = early
     ? { session: planned, forQuestions: planned }

@@ -41,6 +41,8 @@ export interface Restorer {
 
 export interface RestoreHooks {
   readonly onArtifact: OnArtifact;
+  /** As for `restoreData`. */
+  readonly checksAtRest?: boolean | undefined;
   /** Runs after the restore, before the application starts. Not with a runbook, which starts the application itself. */
   readonly beforeStart?: ((session: Session) => Promise<void>) | undefined;
 }
@@ -64,9 +66,9 @@ const bySwarmDrill = ({ stacks, nodes, drill }: ReadDrill): Restorer => ({
     for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
     return rows;
   },
-  async restore(session, found, { onArtifact, beforeStart }) {
+  async restore(session, found, { onArtifact, checksAtRest, beforeStart }) {
     const limit = recoveryLimit(drill.rto);
-    const data = await restoreData(session, found, { onArtifact, limit });
+    const data = await restoreData(session, found, { onArtifact, checksAtRest, limit });
     await beforeStart?.(session);
     await startOthers(session, limit);
     return { data };

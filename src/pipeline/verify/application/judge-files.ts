@@ -44,14 +44,16 @@ export async function checkFiles(application: RestoredApplication, past: Past): 
       const { name, volume, except, listed } = folder;
       const turn = Number(past.usual[turnOf(name)] ?? 0);
       const { tracked } = readBaseline(past.usual, name);
+      const atRest = listAtRest(application, folder);
       const read = withAtRest(
         await readFormats(volume, { seconds, turn, tracked, writtenSince, except }),
-        listAtRest(application, folder),
+        atRest,
       );
       for (const { path, reason } of read.examples) noteInFull(`${name}/${path}: ${reason}`);
       for (const { path } of Object.values(read.tracked).filter(hasLostFormat))
         noteInFull(describeLostFile(`${name}/${path}`));
-      return { name, read, isPart: listed !== undefined };
+      const unchecked = atRest.filter(({ isUnchecked }) => isUnchecked).length;
+      return { name, read, isPart: listed !== undefined, unchecked };
     }),
   );
   return judgeFiles(all, past);
@@ -78,13 +80,15 @@ export function withAtRest(read: FormatsRead, atRest: readonly DatabaseAtRest[])
   const folders = { ...later.folders };
   for (const { path } of added) folders[folderOf(path)] = (folders[folderOf(path)] ?? 0) + 1;
   const broken = later.broken + added.length;
-  const checked = Math.max(later.read, atRest.length, broken);
+  const checked = Math.max(later.read, atRest.filter(({ isUnchecked }) => !isUnchecked).length, broken);
   const databases = { ...later, all: Math.max(later.all, checked), read: checked, broken, folders };
   return { ...read, kinds: { ...read.kinds, databases }, examples: [...added, ...read.examples] };
 }
 
 export interface FolderRead extends SampledFolder {
   readonly read: Omit<FormatsRead, 'examples'>;
+  /** How many SQLite files were not checked in time before the services started. Default 0. */
+  readonly unchecked?: number;
 }
 
 const turnOf = (folder: string): string => `turn of ${folder}`;
@@ -122,9 +126,12 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
   );
   const reason = mostlyUnreadable ?? whyNothingRead({ all, read, unrecognised });
   return {
-    findings: [...findings, ...unreadable, ...folders.flatMap(listWarnings)].sort(
-      (a, b) => b.number - a.number,
-    ),
+    findings: [
+      ...findings,
+      ...unreadable,
+      ...folders.flatMap(findUnchecked).map(past.settle),
+      ...folders.flatMap(listWarnings),
+    ].sort((a, b) => b.number - a.number),
     usual: Object.fromEntries([
       ...folders.map(({ name, read: { turn } }) => [turnOf(name), String(turn)] as const),
       ...kinds.flatMap(({ thing, usual }) => (usual === undefined ? [] : [[thing, usual] as const])),
@@ -148,6 +155,19 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     ],
   };
 }
+
+/** Only the check at rest finds a torn copy, so the drill is not green without it. */
+const findUnchecked = ({ name, unchecked = 0 }: FolderRead): Finding[] =>
+  unchecked === 0
+    ? []
+    : [
+        {
+          ...found('sqlite-files-unchecked', { subject: name, databases: unchecked }),
+          thing: `unchecked databases of ${name}`,
+          is: 'doubt',
+          number: unchecked,
+        },
+      ];
 
 /** Complaints of a checker that show no loss of data. */
 const listWarnings = ({ name, read: { blocks, staleIndexes } }: FolderRead): Finding[] =>

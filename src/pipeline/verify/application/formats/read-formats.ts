@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runSidecar } from '../../../../lab/containers/sidecar.ts';
 import type { Volume } from '../../../../lab/containers/volume.ts';
+import type { Seconds } from '../../../../support/clock.ts';
 import { DrillError } from '../../../../support/errors.ts';
 import { commandReason } from '../../../../support/program/command-reason.ts';
 
@@ -92,19 +93,26 @@ const modules = (): Record<string, string> =>
 export const readFormats = (volume: Volume, options: FormatsOptions): Promise<FormatsRead> =>
   runOn(volume, 'main.py', options);
 
-/** An SQLite file as the backup has it. Neither field is for reports. */
+/** An SQLite file as the backup has it. Its path and reason are not for reports. */
 export interface DatabaseAtRest {
   readonly path: string;
   /** Set if it is damaged. */
   readonly reason?: string;
+  /** Set if the time ran out before the end of its check. */
+  readonly isUnchecked?: true;
 }
 
 /**
  * Checks all of each SQLite file among the paths. No service may have started: it would apply or replace the logs.
+ * @param limit for all of them together
  * @throws as `readFormats`
  */
-export const checkAtRest = async (volume: Volume, paths: readonly string[]): Promise<DatabaseAtRest[]> =>
-  paths.length === 0 ? [] : runOn(volume, 'at_rest.py', paths);
+export const checkAtRest = async (
+  volume: Volume,
+  paths: readonly string[],
+  limit: Seconds,
+): Promise<DatabaseAtRest[]> =>
+  paths.length === 0 ? [] : runOn(volume, 'at_rest.py', { paths, seconds: limit });
 
 async function runOn<T>({ swarm, node, name }: Volume, program: string, input: unknown): Promise<T> {
   const { exitCode, output, stderr } = await runSidecar(node, {

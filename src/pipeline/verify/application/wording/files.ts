@@ -39,6 +39,11 @@ export const found = defineFindings({
     advice:
       'A copy of a database that is in use can be torn, or lack its -wal file. Make the backup job run `sqlite3 app.db ".backup backup.db"`, and restore that file with a `sqlite` target',
   }),
+  'sqlite-files-unchecked': ({ subject, databases }: InFolder<'databases'>) => ({
+    text: `the integrity check of ${count(databases, 'SQLite database')} in "${subject}" did not finish in time, so a torn copy would go unnoticed`,
+    advice:
+      'Make the backup job run `sqlite3 app.db ".backup backup.db"`, and restore that file with a `sqlite` target. If the job copies it while the application is stopped, run the suggested `accept` command',
+  }),
   'files-may-be-chunks': ({ subject, files }: InFolder<'files'>) =>
     `${subject} has ${count(files, 'file')} that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong`,
   'sqlite-full-text-index-stale': ({ subject, databases }: InFolder<'databases'>) =>

@@ -31,6 +31,7 @@ export const samples: Samples<typeof found> = {
   ],
   'git-repositories-damaged': [{ ...ONE, read: 7, directories: ['git'] }],
   'sqlite-files-damaged': [ONE],
+  'sqlite-files-unchecked': [{ subject: 'data', databases: 1 }],
   'files-may-be-chunks': [{ subject: 'data', files: 12 }],
   'sqlite-full-text-index-stale': [{ subject: 'data', databases: 1 }],
   'files-replaced-by-random-bytes': [{ subject: 'uploads', replacedFiles: 380, earlierFiles: 400 }],
