@@ -8,7 +8,7 @@ import { causeFailure } from '../../pipeline/destroy/cause.ts';
 import { emptyDirectories } from '../../pipeline/destroy/directories.ts';
 import { removeStack } from '../../pipeline/destroy/objects.ts';
 import { removeVolumes } from '../../pipeline/destroy/volumes.ts';
-import { locateCopies } from '../../pipeline/verify/baseline/job/locate.ts';
+import { locateCopies } from '../../pipeline/verify/baseline/stack/locate-mount.ts';
 import type { DataMount } from '../../pipeline/verify/baseline/stack/data-mounts.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { labFailure } from '../../support/errors.ts';

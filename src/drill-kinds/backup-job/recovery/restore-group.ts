@@ -13,7 +13,7 @@ import { restoreData, startOthers } from '../../../pipeline/restore/restore-stac
 import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
 import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { selectData } from '../../../pipeline/verify/baseline/job/data-set.ts';
-import { locateCopies } from '../../../pipeline/verify/baseline/job/locate.ts';
+import { locateCopies } from '../../../pipeline/verify/baseline/stack/locate-mount.ts';
 import {
   isRunning,
   type StackContainer,

@@ -1,14 +1,14 @@
 // Lists the data of the running, seeded stacks: every mount on each node, and every database. The list outlives the nodes.
 import { runsSql } from '../../../../databases/recognise.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
-import { homeOf, type Session } from '../../../deploy/session.ts';
+import type { Session } from '../../../deploy/session.ts';
 import { isNetworkVolume } from '../../../deploy/shared-storage.ts';
 import { type DataMount, type Declarations, listDataMounts } from '../stack/data-mounts.ts';
 import type { Logins } from '../../../deploy/logins.ts';
 import { findUsers, readLogins } from '../stack/logins.ts';
 import { inspectContainers, isRunning, type StackContainer } from '../stack/service-containers.ts';
 import { withServer } from './connect.ts';
-import { locateInContainers } from './locate.ts';
+import { locateInUse, plannedNode } from '../stack/locate-mount.ts';
 import { hasFilesToCompare, type SelectedServer, selectServers } from './select-data.ts';
 
 export interface DataSet {
@@ -55,14 +55,10 @@ export async function findDataSet(
 }
 
 function nodesOf(session: Session, mount: DataMount, containers: readonly StackContainer[]): string[] {
-  const home = homeOf(session, [mount.place.service.fullName]).name;
-  const using = (some: readonly StackContainer[]): string[] =>
-    session.swarm.nodes.filter((node) => locateInContainers(node, mount, some)).map(({ name }) => name);
-  const nodes = [using(containers.filter(isRunning)), using(containers)].find((all) => all.length > 0) ?? [
-    home,
-  ];
-  if (!isNetworkVolume(session.stacks, mount.source)) return nodes;
-  return nodes.includes(home) ? [home] : nodes.slice(0, 1);
+  const copies = locateInUse(session, mount, containers);
+  const nodes = copies.length > 0 ? copies.map(({ node }) => node) : [plannedNode(session, mount)];
+  const names = [...new Set(nodes.map(({ name }) => name))];
+  return isNetworkVolume(session.stacks, mount.source) ? names.slice(0, 1) : names;
 }
 
 /** Returns the part of the data that is in these mounts and servers or, unless `isIn`, the rest. */

@@ -7,7 +7,7 @@ import { MARKER_PREFIX } from '../files/manifest.ts';
 import { inspectContainers } from '../stack/service-containers.ts';
 import { withServer } from './connect.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
-import { locate, locateInContainers } from './locate.ts';
+import { locateInContainers, locateOn } from '../stack/locate-mount.ts';
 
 /** The file gets the owner and permissions of its directory. A bind mount of a single file gets no marker. */
 const APPEND = `name=$1 id=$2; shift 2
@@ -35,7 +35,7 @@ async function markMounts(session: Session, mounts: readonly Mount[], id: string
   const markNode = async (node: Node): Promise<void> => {
     const here = mounts.filter((mount) => needsMarker(mount) && mount.nodes.includes(node.name));
     const found = await Promise.all(
-      here.map(async (mount) => locateInContainers(node, mount, containers) ?? locate(node, mount, [])),
+      here.map(async (mount) => locateInContainers(node, mount, containers) ?? locateOn(node, mount, [])),
     );
     const paths = found.flatMap((one) => one?.hostPath ?? []);
     if (paths.length > 0)

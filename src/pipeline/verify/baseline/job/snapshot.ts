@@ -13,7 +13,7 @@ import { readServerData, toReading } from '../stack/server-data.ts';
 import { inspectContainers } from '../stack/service-containers.ts';
 import { withServer } from './connect.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
-import { locate } from './locate.ts';
+import { locateOn } from '../stack/locate-mount.ts';
 
 /** A mount or database that does not exist is absent. */
 export interface Snapshot {
@@ -51,9 +51,9 @@ function keepError(error: unknown): DrillError {
 async function readCopies(session: Session, mounts: readonly Mount[]): Promise<MountCopy[]> {
   const containers = await inspectContainers(session);
   const readNode = async (node: Node): Promise<MountCopy[]> => {
-    const locations = await Promise.all(mounts.map((mount) => locate(node, mount, containers)));
+    const locations = await Promise.all(mounts.map((mount) => locateOn(node, mount, containers)));
     const found = mounts.flatMap((mount, index) => {
-      const name = locations[index]?.source;
+      const name = locations[index]?.name;
       return name === undefined ? [] : { ...mount, name };
     });
     if (found.length === 0) return [];
