@@ -104,6 +104,8 @@ const LIBRARY = {
       ),
     ],
   },
+  // `clean --published` rewrites stored runs, and only the command line calls it.
+  'formats/published': { may: [...BELOW_RECORDS, EVIDENCE_FORMAT, 'records/history', 'records/evidence'] },
   vitest: { may: BELOW_RECORDS },
 
   'operations/manifest': { may: [...BASICS, 'lab/containers', 'databases', 'sources', MANIFEST] },

@@ -28,7 +28,7 @@ export const listNever = ({ never }: PartFact): string[] =>
 export const describeEstimate = ({ estimate }: PartFact): string | undefined =>
   estimate ? `${estimate.isLowerBound ? 'at least' : 'about'} ${formatSeconds(estimate.seconds)}` : undefined;
 
-export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
+export const describeTooLarge = ({ tooLarge = 0 }: PartFact): string | undefined =>
   tooLarge === 0
     ? undefined
     : `${count(tooLarge, 'file')} would not fit into any part: raise \`part\`, or name ${tooLarge === 1 ? 'it' : 'them'} in \`always\``;

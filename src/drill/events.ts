@@ -36,21 +36,24 @@ export const PHASES = [
 export type Phase = (typeof PHASES)[number];
 /** An attempt that missed the RTO while other drills ran on the same machine. */
 export interface SlowAttempt {
-  /** Of its verdict. */
+  /** The reason of its verdict. */
   readonly reason: string;
   /** Names of the other drills. */
   readonly others: readonly string[];
 }
 
-/** Phases without functions of the plan. In the others, what is in no step is the drill's own code. */
+/**
+ * Phases that call no function of the plan. In all other phases, time outside of steps is spent in the
+ * drill's own code.
+ */
 export const HARNESS_PHASES: readonly Phase[] = ['plan', 'provision', 'first-response', 'teardown'];
 
 export type Mark =
-  /** The disaster has taken hold, with proof: the recovery clock starts. */
+  /** The disaster has provably taken effect. The recovery clock starts here. */
   | 'disaster'
   /** The first application request was answered: RTA stops here. */
   | 'first-response'
-  /** The last check has answered: time to proven stops here. */
+  /** The last check has finished. The time to proven stops here. */
   | 'proven';
 
 export const Environment = z.object({
@@ -78,7 +81,10 @@ export const CleanupFact = z.object({
   /** Names of what should have been removed and was not. */
   leaked: z.array(z.string()),
   errors: z.array(z.string()),
-  /** With `--keep`: the commands that open a shell in what was kept, open it for a browser, and remove it, and when it is removed by itself, in UTC. */
+  /**
+   * With `--keep`: the commands to open a shell in the kept lab, to open it in a browser and to remove it,
+   * and when it expires, in UTC.
+   */
   shellCommand: z.string().optional(),
   openCommand: z.string().optional(),
   removeCommand: z.string().optional(),
@@ -115,7 +121,7 @@ export const recordObjectives = (set: {
   readonly rpo?: number | undefined;
 }): RecordedObjectives => ({ rtoSeconds: set.rto ?? null, rpoSeconds: set.rpo ?? null });
 
-/** Tar piped to zstd, for the same data. */
+/** The time that tar piped to zstd takes for the same data, as a reference for backup methods. */
 export const TimingFact = z.object({
   bytes: count.describe('of the unpacked tar'),
   seconds: duration.describe('to pack it'),
@@ -170,14 +176,14 @@ export type JournalEvent = { readonly t: number } & (
       /** The command that runs this drill again with the same parameters. */
       readonly rerunCommand: string;
       readonly tags: readonly string[];
-      /** Set if the drill restores a backup that was stored before it: its artifacts are what was read. */
+      /** Set if the drill restores an existing backup. Its artifacts are then what it read, not what it wrote. */
       readonly stored?: true;
       /** Set if the drill runs the user's own backup job on fixtures. */
       readonly job?: true;
       readonly disaster?: DisasterFact;
-      /** Which backup was asked for instead of the newest: a day, a moment, or a name in the store. */
+      /** The backup that `--at` selected: a day, a time, or a name in the backup repository. */
       readonly earlier?: string;
-      /** The entries of which it restores only a part. */
+      /** The restore targets of which it restores only a part. */
       readonly inParts?: readonly string[];
       /** Set in an upgrade rehearsal. */
       readonly upgrade?: readonly ReplacedImage[];
@@ -196,7 +202,7 @@ export type JournalEvent = { readonly t: number } & (
       readonly pid: number;
     }
   | { readonly event: 'phase'; readonly phase: Phase; readonly at: string }
-  /** Names of the other drills that run on the same machine from now on. Missing where that is not known. */
+  /** The other drills that run on the same machine from now on. Not recorded if they are unknown. */
   | { readonly event: 'others'; readonly names: readonly string[] }
   /** The drill is repeated alone, and this journal replaces that of the first attempt. */
   | ({ readonly event: 'repeated' } & SlowAttempt)
@@ -231,9 +237,9 @@ export type JournalEvent = { readonly t: number } & (
     }
   | ({ readonly event: 'baseline-timing' } & Fact<typeof TimingFact>)
   | { readonly event: 'artifact'; readonly artifact: ArtifactFact }
-  /** What a drill of a user's own stacks changed in them, because the lab can't have it: one sentence each. */
+  /** How the user's stacks were changed to run in the lab, one sentence for each change. */
   | { readonly event: 'adapted'; readonly differences: readonly string[] }
-  /** The user's own runbook has ended, or was stopped. A second run that only tries something is no event. */
+  /** The user's runbook has ended or was stopped. Trial runs of it are not recorded. */
   | ({ readonly event: 'runbook' } & RunbookFact)
   | ({ readonly event: 'job-output' } & JobOutputFact)
   | ({ readonly event: 'restore-forecast' } & RestoreForecast)
@@ -243,9 +249,9 @@ export type JournalEvent = { readonly t: number } & (
   | { readonly event: 'saved'; readonly of: string; readonly savedAt: string }
   | ({ readonly event: 'part' } & PartFact)
   | ({ readonly event: 'migration' } & MigrationFact)
-  /** Time of the newest file that an entry of `restore` has brought, UTC. */
+  /** When the newest restored file of a restore target was modified, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }
-  /** Time of the newest row that a dump has restored, UTC, and the column that says so. */
+  /** The timestamp of the newest row that a dump restored, UTC, and its column. */
   | {
       readonly event: 'newest-record';
       readonly of: string;
@@ -253,7 +259,7 @@ export type JournalEvent = { readonly t: number } & (
       readonly changedAt: string;
     }
   | { readonly event: 'mark'; readonly mark: Mark; readonly at: string }
-  /** The drill has held the recovery back for this long, to inspect it. That time is not part of the RTA. */
+  /** The drill paused the recovery for this long to inspect it. That time is not part of the RTA. */
   | { readonly event: 'paused'; readonly seconds: number }
   | { readonly event: 'proof'; readonly rows: readonly ProofRow[] }
   /** Which acknowledged writes the restored workload still has. */
@@ -262,7 +268,7 @@ export type JournalEvent = { readonly t: number } & (
   | { readonly event: 'coverage'; readonly rows: readonly CoverageRow[] }
   | { readonly event: 'topology'; readonly when: 'before' | 'after'; readonly nodes: readonly TopologyNode[] }
   | { readonly event: 'environment'; readonly environment: Environment }
-  /** Why something waited, as the logs of a node show it. */
+  /** A known cause of a delay, found in the log of a node. */
   | { readonly event: 'cause'; readonly cause: KnownCause }
   | { readonly event: 'log'; readonly node: string; readonly file: string; readonly bytes: number }
   | ({ readonly event: 'attachment' } & Fact<typeof AttachmentFact>)

@@ -45,12 +45,15 @@ import { isBrokenConnection } from './verdict/error-meaning.ts';
 /** Acknowledged writes before the backup, in addition to the sentinel. */
 const EARLY_WRITES = 10;
 const FIRST_RESPONSE_LIMIT = minutes(3);
-/** Of one request: a client may wait forever for a service that accepted its connection too early. */
+/**
+ * The timeout of one request. A client may wait forever for a service that accepted its connection before it
+ * was ready.
+ */
 const ANSWER_LIMIT = seconds(30);
 
 type Baseline = object & { readonly inventory: Inventory };
 
-/** @throws what stopped the drill, or an error of the phase before that nobody waited for */
+/** @throws the reason if the drill was stopped, or an unhandled error of the previous phase */
 export function enterPhase(run: RunContext, phase: Phase): void {
   run.options.signal.throwIfAborted();
   requireHandled(run);
@@ -58,19 +61,19 @@ export function enterPhase(run: RunContext, phase: Phase): void {
   run.journal.write({ event: 'phase', phase, at: utcNow() });
 }
 
-/** @throws the first error that nobody waited for: what was to be done there is not done */
+/** @throws the first unhandled error: it means that some work of the drill was not done */
 export function requireHandled({ options }: RunContext): void {
   const error = options.unhandled?.first();
   if (error) throw error;
 }
 
-/** Writes the drill's text, objectives and parameters down before anything starts. */
+/** Records the drill's source, objectives and parameters before anything starts. */
 export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'journal'>): Promise<void> {
   const { drill, options, journal } = run;
   const { name, title, file, plan } = drill;
   const { subject } = plan;
   journal.reword = plan.inOwnWords;
-  // An earlier backup is older than allowed, on purpose.
+  // `--at` selects an old backup on purpose, so the drill's RPO does not apply.
   const ownRpo = options.at === undefined ? plan.objectives.rpo : undefined;
   const { rto = plan.objectives.rto, rpo = ownRpo } = options.objectives;
   const isReplaced = rto !== plan.objectives.rto || rpo !== plan.objectives.rpo;
@@ -169,7 +172,7 @@ export async function runBackup(
   return { ...backups, vaultChecks };
 }
 
-/** Lets the workload run on after the backup. @returns the sentinel that the backup does not have */
+/** Keeps the workload writing after the backup. @returns the sentinel that the backup must not contain */
 export async function runDrift(
   run: RunContext<Plan>,
   { swarm, seeded, writer }: { readonly swarm: Swarm; readonly seeded: Seeded; readonly writer: Writer },
@@ -224,13 +227,13 @@ export async function runRestore(run: RunContext<Plan>, context: Parameters<Plan
   return restored;
 }
 
-/** Stops the clock of RTA when the restored workload has acknowledged one write and returned it. */
+/** Stops the RTA clock when the restored workload has acknowledged one write and read it back. */
 export async function awaitFirstResponse(run: RunContext<Plan>, { app, swarm }: Restored): Promise<void> {
   enterPhase(run, 'first-response');
   const { firstResponseLimit } = run.drill.plan;
   const answerLimit = seconds(Math.min(firstResponseLimit ?? Infinity, scaled(ANSWER_LIMIT)));
   const silence = new Error(`no answer within ${answerLimit} s`);
-  // An application that answers with an error has started, and one whose tasks fail has crashed.
+  // An error response means that the application has started, and failing tasks mean that it has crashed.
   const isStillStarting = async (thrown: unknown): Promise<boolean> =>
     (thrown === silence || causesOf(thrown).some(isBrokenConnection)) && (await swarm.hasAllTasks());
   let attempt = 0;
@@ -262,7 +265,10 @@ interface Verified {
   readonly vaultChecks: readonly Check[];
 }
 
-/** Runs every check: the sentinels, the author's, the vault's. The last answer is the end of time to proven. */
+/**
+ * Runs the checks of the sentinels, the author's checks and those of the vault. The time to proven ends with
+ * the last one.
+ */
 export async function verifyRestore(
   run: RunContext<Plan>,
   { restored, baseline, recorded, writes, sentinel, lateSentinel, vaultChecks }: Verified,
@@ -281,12 +287,12 @@ export async function verifyRestore(
   journal.write({ event: 'surviving', ids: present });
   const recoveryPoint = plan.recoveryPoint ?? 'backup';
   const early = writes.made.slice(0, writes.made.indexOf(sentinel) + 1);
-  // Production's backup is older than the drill: where it was restored, none of the drill's own writes can be.
-  const areYounger =
+  // A stored backup predates the drill, so it cannot contain the drill's early writes.
+  const backupPredatesWrites =
     run.restoresStored === true && recoveryPoint === 'backup' && !early.some((id) => present.includes(id));
   const own = readChecks(await Promise.resolve(plan.verify({ restored, baseline, recorded })));
   const all = [
-    ...(areYounger ? [] : [earlySentinelPresent(app, early)]),
+    ...(backupPredatesWrites ? [] : [earlySentinelPresent(app, early)]),
     lateSentinelAsExpected(app, lateSentinel, recoveryPoint),
     ...own,
     ...acknowledgedWritesPresent(writes, present, recoveryPoint),
@@ -295,12 +301,13 @@ export async function verifyRestore(
   const [checks, last] = [all.filter(({ disrupts }) => !disrupts), all.filter(({ disrupts }) => disrupts)];
   const results = await runChecks(run, checks);
   await noteServiceLogs(swarm);
-  // A node may stay stopped after this. A swarm that can't be read has failed its checks by now.
+  // Recorded before the disruptive checks, which may leave a node stopped. An unreadable swarm has already
+  // failed its checks.
   const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
   journal.write({ event: 'topology', when: 'after', nodes: topology });
-  // Before a node may stay stopped.
+  // The checks of a stored backup also run before the disruptive ones.
   const { reports, keep } = run.options;
-  // A watched drill, which has a spare, makes its checks again on the same swarm.
+  // A watched drill, which has a spare, repeats its checks on the same swarm, so that swarm must keep its data.
   const mayDestroy =
     !keep && !run.spare && last.length === 0 && results.every(({ result }) => result !== 'fail');
   const stored = {
@@ -311,15 +318,15 @@ export async function verifyRestore(
     mayDestroy,
   };
   await runChecks(run, (await run.storedChecks?.make?.(stored)) ?? []);
-  // A swarm that is kept has to be whole.
+  // With `--keep`, the last check must also restart what it stopped.
   results.push(...(await runChecks(run, last, { areLast: !run.options.keep })));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   journal.write({ event: 'coverage', rows: coverageOf([...checks, ...last], results, baseline.inventory) });
 }
 
 /**
- * One after the other: a check may stop a manager, and another one must not see that.
- * @param areLast whether nothing comes after them that needs the swarm
+ * Runs the checks one at a time: a check may stop a manager, which must not affect another check.
+ * @param areLast whether the swarm is no longer needed after them
  */
 export async function runChecks(
   { journal, guard }: RunContext,
@@ -333,7 +340,7 @@ export async function runChecks(
       areLast && check === checks.at(-1),
       check.kind !== undefined && check.ruleFiles ? observeOwn : undefined,
     );
-    // A lab that breaks makes checks fail, or pass if they have to find differences.
+    // If the lab has broken down, a failure says nothing about the backup, and neither does a pass of `mustDiffer`.
     if (result.result === 'fail' || check.mustDiffer) await guard.look();
     guard.signal.throwIfAborted();
     journal.write({ event: 'check', check: result });

@@ -150,7 +150,7 @@ export const NAMED_RULES = {
   writes: ['drill/writes/acknowledged-writes.ts'],
 } as const;
 
-/** The kinds that reports and released ledgers refer to. A new row of the table needs no entry here. */
+/** The kinds that reports and ledgers refer to. A new row of the table needs no entry here. */
 export type CheckKind =
   | keyof typeof CHECK_RULES
   | 'baseline-rows'

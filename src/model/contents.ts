@@ -123,10 +123,7 @@ export const ChangeFact = z.object({
     .literal(true)
     .optional()
     .describe('set if the repository has lost older backups; this backup may be complete'),
-  isHalved: z
-    .literal(true)
-    .optional()
-    .describe('only in reports of older versions: less than half is left, and the drill passed it'),
+  isHalved: z.literal(true).optional().describe('set if less than half is left, and the drill passed it'),
 });
 export type ChangeFact = Fact<typeof ChangeFact>;
 

@@ -1,4 +1,4 @@
-// How results of `checks.mustDiffer` are recognised. Released journals have these texts, so they must not change.
+// How results of `checks.mustDiffer` are recognised. Stored journals have these texts, so they must not change.
 import type { CheckResult } from './check.ts';
 
 export const MUST_DIFFER = { suffix: ' (must differ)', doesNotProve: 'why it differs' } as const;

@@ -21,7 +21,7 @@ export const PartFact = z.object({
       }),
     )
     .describe('what no drill has restored, the largest first; `isWhole` if that is all of the folder'),
-  tooLarge: count.describe('files that never get their turn; only in reports up to version 0.4.0'),
+  tooLarge: count.optional().describe('files that fit into no part, if there are any'),
   estimate: z
     .object({
       seconds: duration.describe('that a restore of all files would take'),

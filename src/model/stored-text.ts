@@ -1,4 +1,4 @@
-// Reads a finding of which only the whole text was stored: in a journal of 0.3.0 or earlier, in the ledger, or by a check without codes.
+// Reads a finding of which only the whole text was stored: in the ledger, or by a check without codes.
 import { BEFORE_ADVICE, BEFORE_CAUSE, type Message } from './finding.ts';
 
 export function readStoredText(whole: string): Message {
@@ -16,7 +16,7 @@ function cut(whole: string, separator: string): [before: string, after?: string]
   return at < 0 ? [whole] : [whole.slice(0, at), whole.slice(at + separator.length)];
 }
 
-/** Released versions have broken an advice before each of its cases, and before a line to copy into the drill file. */
+/** Breaks an advice before each of its cases, and before a line to copy into the drill file. */
 const linesOf = (advice: string): string[] =>
   advice
     .replace(/: (- \{ .* \})$/, ':\0$1')

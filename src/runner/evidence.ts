@@ -1,4 +1,5 @@
-// The evidence of a run, from its plan to its seal. What fails here is shown with what to do, and never changes a verdict.
+// Records the evidence of a run, from its plan to its seal. A failure here prints a warning with advice, and
+// never changes a verdict.
 import { rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
@@ -30,7 +31,7 @@ export type Print = (text: string) => void;
 export interface EvidenceOptions {
   readonly signingKey?: string | undefined;
   readonly signingKeyFd?: number | undefined;
-  /** File with what people state. Default: evidence.yml, if there is one. */
+  /** The file with people, rules and controls. Default: evidence.yml, if it exists. */
   readonly evidence?: string | undefined;
 }
 
@@ -42,7 +43,8 @@ export async function loadEvidenceTools(
   const facts = await loadFacts(evidence);
   const loaded = await readSigningKey({ file: signingKey, descriptor: signingKeyFd });
   for (const warning of loaded?.warnings ?? []) print(`warning: ${warning}`);
-  // Each CI job starts without a cache, and only the signing key is the same in all. Its signatures are deterministic.
+  // Derive the digest key from the signing key, the only secret that all CI jobs share. Its signatures are
+  // deterministic.
   chooseDigestKey(loaded?.key.sign(Buffer.from('swarm-drill digest key')).toString('hex'));
   const listed = facts?.facts.people?.operators?.filter(({ key }) => key === loaded?.key.id) ?? [];
   if (listed.length > 0 && !listed.some((person) => maySign(person, utcNow())))
@@ -51,7 +53,7 @@ export async function loadEvidenceTools(
         'what to do: Sign with the current key, or correct `from` and `until` under `people` in evidence.yml.',
     );
   const authority = facts?.facts['time-stamp'];
-  // Its libraries are large, and most runs have no authority.
+  // Loaded on demand: its libraries are large, and most runs use no timestamp authority.
   const connected =
     authority && (await import('../records/evidence/authority.ts')).connectAuthority(authority.url);
   return { key: loaded?.key, facts, authority: connected };
@@ -71,7 +73,10 @@ export const initialApproval = (
   };
 };
 
-/** The plan and the start in the ledger; then the pages, signed, and the end in the ledger. */
+/**
+ * Returns the observer that records the plan and the ledger's start entry. At the end, it writes and signs
+ * the reports, and adds the end entry.
+ */
 export function recordEvidence(
   run: RunSettings,
   drills: readonly Drill[],
@@ -134,8 +139,8 @@ export function recordEvidence(
 }
 
 /**
- * Signs a run whose pages are written, and enters its end into the ledger. The pages say that the run is there: if that fails, they are
- * written and signed again.
+ * Signs a run whose pages are written, and adds its end to the ledger. The pages claim that the run is in the
+ * ledger, so if that step fails, they are corrected and signed again.
  * @throws as `sealRun`
  */
 export async function sealPages(request: SealRequest, approval: Approval, print: Print): Promise<void> {
@@ -146,7 +151,7 @@ export async function sealPages(request: SealRequest, approval: Approval, print:
   await sealRun({ ...request, run, ledger: false });
 }
 
-/** Takes a run back that could not start because the request was wrong: its directory has nothing but the plan. */
+/** Removes a run that a usage error kept from starting. Its directory contains only the plan. */
 async function withdraw(
   { directory, runId: run }: RunSettings,
   reason: string,

@@ -1,4 +1,4 @@
-// After a red night: looks backwards for the newest stored backup from which everything comes back.
+// `--last-good`: after a failed run, searches backwards for the newest stored backup that restores completely.
 import { resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
 import { describeNewer } from '../pipeline/verify/trends/change-facts.ts';
@@ -14,12 +14,14 @@ import { isOfKind } from '../model/check.ts';
 import type { Selection } from './select/selection.ts';
 import { type RunRequest, runDrills } from './run.ts';
 
-/** Parts of one night are backed up within this time of each other. */
+/** Backups that are less than this far apart belong to the same night. */
 const ONE_NIGHT_MS = 12 * 3_600_000;
 
 /**
- * A backup is good if it has none of the findings of the newest one, and no loss. Its expectations may fail: a shop had fewer orders then.
- * @returns the exit code: 0 if there is one @throws DrillError `usage` if not exactly one drill of a stored backup is selected
+ * A backup is good if it has no data loss, and none of the newest backup's findings. Other expectations may
+ * fail, because a shop had fewer orders then.
+ * @returns the exit code: 0 if there is a good backup
+ * @throws DrillError `usage` unless exactly one drill of a stored backup is selected
  */
 export async function findLastGood(selection: Selection, request: RunRequest): Promise<number> {
   const [drill, ...others] = selection.drills;
@@ -56,7 +58,7 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
         `${day.slice(0, 10)}: skipped this backup, because an earlier drill found that it lacks data of ${names}`,
       );
     } else {
-      // Not from `latest`, which may be another run by now.
+      // Collect the results directly, because `latest` may point to another run by then.
       const results: Report[] = [];
       const exitCode = await runDrills(selection, { ...request, at: day }, [
         { ended: async ({ drills }) => void results.push(...drills) },
@@ -96,7 +98,10 @@ const listBackups = (plan: BackupPlan, at: string | undefined): Promise<readonly
     throw error;
   });
 
-/** Returns the latest time of the next older backups. Backups of one night belong together; with several a day, each may be good. */
+/**
+ * Returns the `--at` of the next backup to try. Backups of one night are skipped together, but with several
+ * backups a day, each is tried.
+ */
 async function findNext(plan: BackupPlan, backups: readonly StoredBackup[]): Promise<string> {
   const timesOf = (all: readonly StoredBackup[]) => all.map(({ takenAt }) => Date.parse(takenAt));
   const apart = (times: readonly number[]): number => Math.max(...times) - Math.min(...times);

@@ -40,7 +40,7 @@ export const ownerOf = (pid: number): string => `${HOST}:${pid}:${look(pid)?.beg
 
 /** Whether the process can be looked for: only its own PID namespace knows whether it runs. */
 export function isVisible(owner: string): boolean {
-  // Owners of 0.4.0 and older have only the host's name.
+  // An owner without ids is identified by its host name alone.
   const [host, ids] = owner.replace(/:.*/, '').split('@');
   const [namespace = NAMESPACE, boot = BOOT, machine] = ids?.split('-') ?? [];
   // A container with the host's processes lacks the machine's id, and a reboot changes the boot id.

@@ -7,7 +7,7 @@ export const readVersion = (): string =>
   bundledVersion ??
   (JSON.parse(readFileSync(join(PACKAGE, 'package.json'), 'utf8')) as { version: string }).version;
 
-/** Returns e.g. `swarm-drill 0.1.0`. */
+/** Returns e.g. `swarm-drill 1.2.3`. */
 export const toolVersion = (): string => `swarm-drill ${readVersion()}`;
 
 /** Returns the commit of a work tree, with `-dirty` if there are changes; `unknown` outside of git. */
@@ -25,7 +25,7 @@ export async function readCommit(directory: string): Promise<string> {
 
 let described: Promise<string> | undefined;
 
-/** Returns e.g. `swarm-drill 0.1.0, commit 4f3de74c0b1a`, as it was when this process asked first. */
+/** Returns e.g. `swarm-drill 1.2.3, commit 4f3de74c0b1a`, as it was when this process asked first. */
 export const describeProgram = (): Promise<string> =>
   (described ??= programCommit().then((commit) => `${toolVersion()}, commit ${commit}`));
 

@@ -1,10 +1,10 @@
-// swarm-drill clean --published: finds passwords and rows in the reports of older releases, and removes those that no signature covers.
+// swarm-drill clean --published: lists the passwords and rows that formats/published/ finds in reports, and has it remove them.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { findPublished, placesIn, type PublishedRun } from '../../formats/published/find.ts';
+import { rewriteRuns } from '../../formats/published/rewrite.ts';
 import { readHistory } from '../../records/history/history.ts';
 import { updateHistory } from '../../records/nights/overview/update.ts';
-import { findPublished, placesIn, type PublishedRun } from '../../records/nights/published/find.ts';
-import { rewriteRuns } from '../../records/nights/published/rewrite.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { withLedgerLock } from '../../records/evidence/ledger/lock.ts';
@@ -55,7 +55,7 @@ const removePublished = (reports: string): Promise<PublishedRun[]> =>
     return runs;
   });
 
-/** Says how to go on, if older runs in this directory may show secrets. */
+/** Says how to go on, if runs in this directory may show secrets. */
 export async function offerPublished(reports: string): Promise<void> {
   // Reports that this user can't read are no reason for `clean` to fail.
   const runs = await readHistory(reports)

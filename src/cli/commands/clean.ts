@@ -1,4 +1,4 @@
-// swarm-drill clean: removes leftovers of runs that were killed, found by label; if asked for, the files of old runs, or the secrets that older releases have shown.
+// swarm-drill clean: removes the leftovers of killed runs, found by label. On request, it removes the files of old runs, or secrets in reports.
 import { Command } from 'commander';
 import { usage } from '../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';

@@ -44,7 +44,7 @@ async function checkTar(): Promise<DoctorRow[]> {
   }
 }
 
-/** The JSON output keeps the released states. Here, `unproven` is a known limitation of the machine. */
+/** For people; scripts match the states in the JSON output. Here, `unproven` is a known limitation of the machine. */
 const LABELS: Readonly<Record<DoctorRow['state'], string>> = {
   ok: 'ok',
   "can't": 'failed',

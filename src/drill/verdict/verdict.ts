@@ -12,12 +12,12 @@ export type Verdict = (typeof VERDICTS)[number];
 
 export interface Actual extends DataLoss {
   readonly rtaSeconds: number | null;
-  /** Of the lost writes, those acknowledged before the backup began: no schedule excuses them. */
+  /** The lost writes that were acknowledged before the backup began. The backup interval does not explain these. */
   readonly lostBeforeBackup: number | null;
 }
 
 export interface VerdictFacts {
-  /** Whether the drill restored a user's own backup: its reasons name things as the user does, and stand for themselves. */
+  /** Whether the drill restored a user's own backup. Its reasons then use the user's names, and need no prefix. */
   readonly stored?: boolean;
   /** Whether it restored dumps alone. */
   readonly hasNoApplication?: boolean;
@@ -31,7 +31,7 @@ export interface VerdictFacts {
   readonly proof: readonly ProofRow[];
   /** Null if the clean-up was not reached. */
   readonly cleanup: CleanupFact | null;
-  /** Where the journal stops, if it stops before the drill's end. */
+  /** Where the journal ends, if it is truncated. */
   readonly cutOff: string | null;
   /** Lines of the journal that can't be read: their facts are missing here. */
   readonly damagedLines: number;
@@ -88,7 +88,7 @@ export const exitCode = (verdict: Verdict): 0 | 1 | 2 => EXIT_CODES[verdict];
 const ofFailures = ({ failures, stored = false }: VerdictFacts): Objection[] =>
   failures.map(({ phase, blame, reason }) => {
     if (blame === 'finding') return red(stored ? reason : `${phase} failed: ${reason}`);
-    // A drill in this phase has done nothing yet: its reason says all.
+    // Nothing has run yet in the plan phase, so the reason needs no prefix.
     if (phase === 'plan' || stored) return unclear(reason);
     return unclear(`the drill could not finish its ${phase} phase: ${reason}`);
   });
@@ -214,7 +214,10 @@ function recoveredReason(facts: VerdictFacts): string {
   return `${time}; ${writes}${limit}; ${describeBasis(basis)}`;
 }
 
-/** Fixtures and production's counts show a cut in any dump. */
+/**
+ * Warns that a dump without an end marker may be truncated. A comparison with fixtures or production would
+ * have detected that.
+ */
 function describeOpenEnd({ checks, basis }: VerdictFacts): string {
   const isCompared =
     basis.comparedWith === 'fixtures' || (basis.comparedWith === 'production' && !basis.isPartial);

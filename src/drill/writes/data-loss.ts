@@ -1,4 +1,4 @@
-// How far back acknowledged writes were lost, in words.
+// Describes how much data was lost, measured by the acknowledged writes.
 import { formatSeconds } from '../../support/clock.ts';
 
 /** Null where it was not measured. */

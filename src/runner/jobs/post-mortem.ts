@@ -1,4 +1,4 @@
-// What the process of a drill would have done at its end, had it not died: record why it ended, and remove what it created.
+// Cleans up after a drill whose process died: records why it ended, and removes its Docker objects.
 import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CleanupFact, JournalEvent } from '../../drill/events.ts';
@@ -17,7 +17,7 @@ import { drillOptions, type RunSettings } from './settings.ts';
 
 interface Death {
   readonly end: Cause;
-  /** Its name. */
+  /** The name of the drill. */
   readonly drill: string;
   readonly run: Pick<RunSettings, 'id' | 'keep' | 'directory'>;
   readonly lab: LabFacts;
@@ -42,13 +42,13 @@ export async function completeJournal(death: Death): Promise<boolean> {
   if (text === undefined) return false;
   const { events } = parseJournal(text);
   if (selectEvents(events, 'end').length > 0) return true;
-  // First: what the drill left may be what fills the disk.
+  // Clean up before writing, because the drill's leftovers may have filled the disk.
   const cleanup = death.isReachable && !death.run.keep ? await removeObjects(death) : undefined;
   if (death.isReachable && death.run.keep) await removeObjects({ ...death, drill: spareOf(death.drill) });
   const clock = clockOf(events);
   const write = (event: object): Promise<void> =>
     appendFile(file, `${JSON.stringify({ t: clock(), ...event })}\n`);
-  // Its last line may have been cut.
+  // The last line may be truncated.
   if (text !== '' && !text.endsWith('\n')) await appendFile(file, '\n');
   const { reason, detail = reason, hint } = death.end;
   await write({
@@ -63,7 +63,10 @@ export async function completeJournal(death: Death): Promise<boolean> {
   return true;
 }
 
-/** Returns the time of the journal in seconds: the process whose monotonic clock it was is gone, so UTC has to do. */
+/**
+ * Returns a clock in the journal's seconds. It uses UTC, because the monotonic clock ended with the drill's
+ * process.
+ */
 function clockOf(events: readonly JournalEvent[]): () => number {
   const dated = events.find((event) => 'at' in event);
   const origin = dated ? Date.parse(dated.at) - dated.t * 1000 : Date.now();
@@ -71,7 +74,7 @@ function clockOf(events: readonly JournalEvent[]): () => number {
   return () => Math.max(last, (Date.now() - origin) / 1000);
 }
 
-/** Removes what the drill left in the engine. What the other drills have there has other labels. */
+/** Removes the drill's Docker objects by label, which leaves those of other drills alone. */
 async function removeObjects({ lab, run, drill }: Death): Promise<CleanupFact> {
   const engine = connect(lab.host);
   const labels = [`${RUN_LABEL}=${run.id}`, `${DRILL_LABEL}=${drill}`];

@@ -23,7 +23,7 @@ export function findOtherImages(
   return [...matchProjects(manifests, stacks)].flatMap(([project, { services }]) =>
     services.flatMap(({ name, fullName }) => {
       const all = records.filter((one) => one.project === project && one.service === name);
-      // Stopped containers may be left over from an earlier release.
+      // Stopped containers may be left over from an earlier deployment.
       const current = all.some(({ isRunning }) => isRunning) ? all.filter(({ isRunning }) => isRunning) : all;
       const known = current.flatMap(({ imageId, digests }) => [imageId, ...digests]);
       const lab = inLab.find((one) => one.fullName === fullName);

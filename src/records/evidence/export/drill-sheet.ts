@@ -27,7 +27,7 @@ export type StatedDrill = EvidencePredicate['results']['drills'][number] & {
   readonly earlier: readonly EarlierResult[];
 };
 
-/** Statements of 0.2.0 and earlier have no procedure. It is derived from their reports, whose digests they have signed. */
+/** If a statement has no procedure, it is derived from the reports, whose digests the statement has signed. */
 export const listStated = ({ predicate, run, earlier }: RunView): StatedDrill[] =>
   predicate.results.drills.flatMap(({ procedure, ...stated }) => {
     const around = {

@@ -1,5 +1,5 @@
-// What the exports say about whether a run's checks can fail. It comes from the reports, because the statements of version 0.2.0 credit
-// users' expectations with faults that only swarm-drill's test suite tried.
+// What the exports say about whether a run's checks can fail. It comes from the reports, which have only the negative tests that the
+// drills made. A statement also lists those of swarm-drill's own test suite.
 import type { Run } from '../../../pipeline/report/schema.ts';
 import { count } from '../../../support/count.ts';
 import type { NegativeTest } from '../format/predicate.ts';

@@ -55,9 +55,7 @@ export type DrillResult = z.infer<typeof DrillResult>;
 const lists = z
   .record(z.string(), hex64)
   .optional()
-  .describe(
-    'by drill: SHA-256 of its list of earlier backups as canonical JSON, if it has one; absent in entries of older versions',
-  );
+  .describe('by drill: SHA-256 of its list of earlier backups as canonical JSON, if it has one');
 
 const onlyHarmless = z
   .literal(true)

@@ -118,7 +118,7 @@ const Check = Report.shape.checks.element
     reason: z.string().optional(),
     /** Faults that this definition of a built-in check found in swarm-drill's test suite; null: none is recorded. */
     caught: z.array(z.string()).nullable(),
-    /** `outdated`: only an earlier definition of the check was tried; older programs state nothing. */
+    /** `outdated`: only an earlier definition of the check was tried. */
     faults: z.enum(FAULT_STATES).optional(),
   });
 
@@ -152,7 +152,7 @@ const Result = Report.pick({
   proven: seconds.describe('from the disaster to the last check'),
   acknowledgedWrites: count,
   lostWrites: count.nullable(),
-  procedure: Procedure.optional().describe('absent in statements of 0.2.0 and earlier'),
+  procedure: Procedure.optional(),
   checks: z.array(Check),
   negativeTests: z.array(NegativeTest).optional(),
   parts: z.array(PartFact).optional().describe('of a backup that is restored in parts'),

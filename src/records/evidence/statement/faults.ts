@@ -40,7 +40,7 @@ export function findCaught(
   faults: readonly Fault[],
 ): { readonly caught: string[] | null; readonly faults: (typeof FAULT_STATES)[number] } {
   const { definition } = check;
-  // The journal of an older program has no definitions.
+  // Without a recorded definition, no fault can be credited to the check.
   const all = definition === undefined ? [] : faults.filter((fault) => wasMadeFor(fault, check));
   const current = all.filter((fault) => fault.definition === definition);
   if (current.length === 0) return { caught: null, faults: all.length > 0 ? 'outdated' : 'none' };

@@ -18,7 +18,7 @@ export type Outcome = 'passed' | 'failed' | 'not shown' | 'not applicable';
 /** One point, for one run or for the whole directory. */
 export type PointResult = ReturnType<Findings['result']>;
 
-/** The `title` of each point in `verify --json`, as released. Scripts may select points by it. */
+/** The `title` of each point in `verify --json`. Scripts may select points by it, so it must not change. */
 const POINTS = {
   1: 'signature of a pinned key',
   2: 'time-stamps of a pinned authority',

@@ -22,7 +22,7 @@ export function listSources({ stored, artifacts, startedAt, job }: Report): Back
   );
 }
 
-/** `swarm file` is the released name of that method in report.json. */
+/** `swarm file` is the stored name of that method in report.json. */
 const nameRepository = (repository: string): string =>
   repository === 'swarm file' ? 'swarm state backup' : withoutAccount(repository);
 

@@ -45,7 +45,6 @@ export function measureProgress({ files, chosen }: Choice, turns: Turns): Omit<P
     restored: amountOf(turns.failed === undefined ? [...chosen] : []),
     recent: amountOf(files.filter(({ key }) => isRecent.get(key))),
     never,
-    tooLarge: 0,
   };
 }
 

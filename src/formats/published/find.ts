@@ -7,14 +7,14 @@ import {
   FILES_HERE,
   LEDGER_HEAD_FILE,
   PLAN_TOKEN_FILE,
-} from '../../evidence/format/files.ts';
-import { listHarmlessRuns } from '../../../formats/runs/harmless-runs.ts';
-import { isEnd, type LedgerEntry } from '../../evidence/format/ledger.ts';
-import type { History } from '../../history/history.ts';
-import { cleanJournals, shownReason } from '../../../formats/runs/secrets.ts';
-import type { CleanedJournal } from '../../../formats/journal/secrets.ts';
-import type { Replacements } from '../../../formats/journal/secret-texts.ts';
-import { globSync } from '../../../support/backports/backports.ts';
+} from '../../records/evidence/format/files.ts';
+import { listHarmlessRuns } from '../runs/harmless-runs.ts';
+import { isEnd, type LedgerEntry } from '../../records/evidence/format/ledger.ts';
+import type { History } from '../../records/history/history.ts';
+import { cleanJournals, shownReason } from '../runs/secrets.ts';
+import type { CleanedJournal } from '../journal/secrets.ts';
+import type { Replacements } from '../journal/secret-texts.ts';
+import { globSync } from '../../support/backports/backports.ts';
 
 /** What would no longer hold if a run were changed. */
 export type Cover = 'a signature' | 'a time stamp' | 'the ledger on a branch';

@@ -3,19 +3,19 @@
 import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { LEDGER_FILE, PLAN_FILE, STATEMENT_FILE } from '../../evidence/format/files.ts';
-import { canonicalJson } from '../../evidence/format/json.ts';
-import { isEnd } from '../../evidence/format/ledger.ts';
-import { hashFiles } from '../../evidence/seal-run.ts';
-import { parseEntry, readLedgerText } from '../../history/ledger.ts';
-import { reportOf } from '../../../formats/runs/secrets.ts';
-import { type Replacements, replacing, withTexts } from '../../../formats/journal/secret-texts.ts';
-import { JOURNAL_FILE, writeRunReport } from '../../../pipeline/report/write.ts';
-import { parseLoosely } from '../../../support/parse-loosely.ts';
-import { createPrivateFolder } from '../../../support/private-folder.ts';
-import { harmlessLog } from '../../../support/redaction/sentence.ts';
-import { sha256 } from '../../../support/sha256.ts';
-import { globSync } from '../../../support/backports/backports.ts';
+import { LEDGER_FILE, PLAN_FILE, STATEMENT_FILE } from '../../records/evidence/format/files.ts';
+import { canonicalJson } from '../../records/evidence/format/json.ts';
+import { isEnd } from '../../records/evidence/format/ledger.ts';
+import { hashFiles } from '../../records/evidence/seal-run.ts';
+import { parseEntry, readLedgerText } from '../../records/history/ledger.ts';
+import { reportOf } from '../runs/secrets.ts';
+import { type Replacements, replacing, withTexts } from '../journal/secret-texts.ts';
+import { JOURNAL_FILE, writeRunReport } from '../../pipeline/report/write.ts';
+import { parseLoosely } from '../../support/parse-loosely.ts';
+import { createPrivateFolder } from '../../support/private-folder.ts';
+import { harmlessLog } from '../../support/redaction/sentence.ts';
+import { sha256 } from '../../support/sha256.ts';
+import { globSync } from '../../support/backports/backports.ts';
 import type { PublishedRun } from './find.ts';
 
 /** Everything is written beside the runs first, and takes their place at the end. The caller holds the lock of the ledger. */
