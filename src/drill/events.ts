@@ -150,7 +150,7 @@ export const FailureFact = z.object({
   hint: z.string().optional(),
 });
 
-/** Of every journal that this program writes. src/formats/README.md says which changes need a new version. */
+/** Of every journal that this program writes. src/formats/journal/README.md says which changes need a new version. */
 export const JOURNAL_VERSION = 4;
 
 /** `t` is seconds since the drill began, on the monotonic clock. */

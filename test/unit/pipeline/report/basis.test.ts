@@ -65,7 +65,7 @@ test.for<[string, Part[], string, boolean]>([
   ],
 ])('a stored backup: %s', ([sentence, checks, comparedWith, isPartial]) => {
   const { reason, basis } = reportOf(checks);
-  expect(reason.split('checks passed; ')[1]).toBe(sentence);
+  expect(reason.slice(-sentence.length - 2)).toBe(`; ${sentence}`);
   expect(basis).toMatchObject({ comparedWith, isPartial });
 });
 
