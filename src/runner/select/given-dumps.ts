@@ -1,4 +1,4 @@
-// `run backups/shop.dump`: writes the drill file that the user has not written, among the reports.
+// `run backups/shop.dump`: generates a drill file for the dump in the reports directory.
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { OF_DAMAGED_DUMP, type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
@@ -32,7 +32,10 @@ export interface GivenDump extends DrillFile {
   readonly words: readonly string[];
 }
 
-/** @param taken the names of the project's drills, whose history must stay theirs @throws DrillError `usage` for a file that is no dump */
+/**
+ * @param taken the names of the project's drills, which a dump must not share a history with
+ * @throws DrillError `usage` for a file that is not a dump
+ */
 export async function writeDumpDrills(
   paths: readonly string[],
   taken: readonly string[],
@@ -62,7 +65,8 @@ export async function writeDumpDrills(
     // Without a tag, no rule in evidence.yml expects it again.
     const fields = [{ from }, { restore: { db: entry } }, { unused }, { tags: [] }];
     const text = fields.map((one) => `${yamlLine(one)}\n`).join('');
-    // The drill's process reads the file again, and another run may have a dump that gets the same name.
+    // The path has a hash of the text, because the drill's process reads the file again, and a parallel run
+    // may use the same name.
     const file = resolve(reports, DUMP_DRILLS, sha256(text).slice(0, 12), `${name}.drill.yml`);
     await mkdir(dirname(file), { recursive: true });
     await writeAtomically(file, text);
@@ -103,7 +107,7 @@ async function findDatabase(
   }
 }
 
-/** GPG may have found the key in the user's keyring, so it is asked for only after a failure. */
+/** Asks for the key only after a failure, because GPG may find it in the user's keyring. */
 function askForKey(error: unknown): never {
   throw error instanceof DrillError
     ? usage(error.message, 'Pass the private key with --key, or the passphrase with --passphrase-file.')
