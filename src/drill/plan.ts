@@ -12,7 +12,7 @@ import type { Site } from '../lab/swarm/site.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { Conditions } from './conditions.ts';
 import type { JobPlan } from './job-plan.ts';
-import type { BackupPlan } from './stored-plan.ts';
+import type { BackupPlan, LostBackupPlan } from './stored-plan.ts';
 
 /** The workload as its users see it. With these two functions the runner measures RTA, RPA and lost writes. */
 export interface Application {
@@ -120,7 +120,7 @@ export interface UnloadedPlan extends Conditions {
   readonly kind: 'unloaded';
 }
 
-export type AnyPlan = Plan | BackupPlan | JobPlan | UnloadedPlan;
+export type AnyPlan = Plan | BackupPlan | LostBackupPlan | JobPlan | UnloadedPlan;
 
 /** A plan with its name, which comes from its file, and its title. */
 export interface Drill<P extends AnyPlan = AnyPlan> {

@@ -18,7 +18,7 @@ export function openSpare(
   const { engineVersion = options.engineVersion } = plan;
   let site: Site | undefined;
   const open = async (found: unknown): Promise<unknown> => {
-    if (plan.kind !== 'stored-backup')
+    if (plan.kind !== 'stored-backup' || !('restore' in plan))
       throw new Error(`drill ${drill.name} has no stored backup for a spare swarm`);
     // An attempt that failed has left its nodes.
     await site?.clear();

@@ -4,17 +4,25 @@ import { utcNow } from '../support/clock.ts';
 import { step } from '../support/trace.ts';
 import type { Parts } from './parts.ts';
 import { enterPhase, runChecks } from './phases.ts';
-import type { BackupPlan } from './stored-plan.ts';
+import type { BackupPlan, LostBackupPlan } from './stored-plan.ts';
 import type { RunContext } from './runtime.ts';
 import { noteServiceLogs } from './service-logs.ts';
 import { provision, recordTopology } from './start-nodes.ts';
 
-export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts): Promise<void> {
+type StoredRun = RunContext<BackupPlan | LostBackupPlan>;
+
+const canRestore = (run: StoredRun): run is RunContext<BackupPlan> => 'restore' in run.drill.plan;
+
+export async function runStoredPhases(run: StoredRun, parts: Parts): Promise<void> {
+  // The site is opened with the swarm, and stays when a watched drill restores again.
+  await parts.reach('lab', run.journal, async () => {});
+  await (canRestore(run) ? restoreAndVerify(run, parts) : findBackup(run));
+}
+
+async function restoreAndVerify(run: RunContext<BackupPlan>, parts: Parts): Promise<void> {
   const { journal } = run;
   const { reports, objectives, isGivenDump } = run.options;
   const { plan } = run.drill;
-  // The site is opened with the swarm, and stays when a watched drill restores again.
-  await parts.reach('lab', journal, async () => {});
   const { swarm, found, ...before } = await parts.reach('recovery', journal, () => restoreOnEmptySwarm(run));
   const restored = plan.expecting(before);
 
@@ -34,13 +42,17 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   journal.write({ event: 'coverage', rows: plan.coverage({ restored, results }) });
 }
 
+/** A missing backup is already the drill's result, so no node starts before it is found. */
+function findBackup(run: StoredRun): Promise<unknown> {
+  enterPhase(run, 'backup');
+  const { at, reports, ordinaryRuns } = run.options;
+  return step('find the backup', () => run.drill.plan.find({ at, reports, ordinaryRuns }));
+}
+
 async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   const { journal } = run;
   const { plan } = run.drill;
-  // A store without the backup is the result: no node has to start for it.
-  enterPhase(run, 'backup');
-  const { at, reports, ordinaryRuns } = run.options;
-  const found = await step('find the backup', () => plan.find({ at, reports, ordinaryRuns }));
+  const found = await findBackup(run);
   await recordForecast(run, found);
 
   const { swarm } = await provision(run, { data: plan.leastSpace?.({ found }) });

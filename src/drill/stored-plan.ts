@@ -18,14 +18,14 @@ export interface StoredBackup {
   readonly name: string;
 }
 
-/** A drill of a backup that is stored already: nothing is seeded, backed up or destroyed. F is what `find` returns, R `restore`. */
-export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
+/** The part of the plan that runs before any node starts. F is what `find` returns. */
+export interface BackupSearch<F = unknown> extends Conditions {
   readonly kind: 'stored-backup';
   /**
    * Finds in the store what will be restored, before any node starts.
    * @param context.at an older backup than the newest: a day, a moment, or a name in the store
    * @param context.reports as for `controls`
-   * @param context.ordinaryRuns in an upgrade rehearsal, the directory of the runs with the old images
+   * @param context.ordinaryRuns the directory of the earlier runs, if this run is kept apart from them
    */
   find(context: {
     readonly at: string | undefined;
@@ -34,6 +34,13 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
   }): Promise<F>;
   /** Lists what `find` would return: when and where each part was backed up. */
   listBackups(context: { readonly at: string | undefined }): Promise<readonly StoredBackup[]>;
+}
+
+/** All that can be planned if the backup lacks even the compose files: `find` throws that finding. */
+export type LostBackupPlan = BackupSearch<never>;
+
+/** A drill of a backup that is stored already: nothing is seeded, backed up or destroyed. R is what `restore` returns. */
+export interface BackupPlan<F = unknown, R = unknown> extends BackupSearch<F> {
   /** Returns the disk space that the restore needs at least. No node starts without it. */
   leastSpace?(context: { readonly found: F }): LeastSpace;
   /** Prepares the empty swarm, and returns proof that it has nothing of what will be restored. The recovery clock starts after it. */

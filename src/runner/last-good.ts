@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
 import { describeNewer } from '../pipeline/verify/trends/change-facts.ts';
-import type { BackupPlan, StoredBackup } from '../drill/stored-plan.ts';
+import type { BackupSearch, StoredBackup } from '../drill/stored-plan.ts';
 import type { Contents } from '../model/contents.ts';
 import { nameInLedger, type StoredCheck } from '../formats/released-words.ts';
 import type { Report } from '../pipeline/report/schema.ts';
@@ -92,7 +92,7 @@ const latestOf = (backups: readonly StoredBackup[]): string =>
     .at(-1) ?? '';
 
 /** Returns nothing if there is no backup as old as that. */
-const listBackups = (plan: BackupPlan, at: string | undefined): Promise<readonly StoredBackup[]> =>
+const listBackups = (plan: BackupSearch, at: string | undefined): Promise<readonly StoredBackup[]> =>
   plan.listBackups({ at }).catch((error: unknown) => {
     if (at !== undefined && error instanceof DrillError && error.code === 'no-backup-then') return [];
     throw error;
@@ -102,7 +102,7 @@ const listBackups = (plan: BackupPlan, at: string | undefined): Promise<readonly
  * Returns the `--at` of the next backup to try. Backups of one night are skipped together, but with several
  * backups a day, each is tried.
  */
-async function findNext(plan: BackupPlan, backups: readonly StoredBackup[]): Promise<string> {
+async function findNext(plan: BackupSearch, backups: readonly StoredBackup[]): Promise<string> {
   const timesOf = (all: readonly StoredBackup[]) => all.map(({ takenAt }) => Date.parse(takenAt));
   const apart = (times: readonly number[]): number => Math.max(...times) - Math.min(...times);
   const times = timesOf(backups);

@@ -1,7 +1,7 @@
 // The drill of a stored backup, as a plan for the runner: its phases in order, and the file that implements each.
 import { dirname } from 'node:path';
 import { declare } from '../../drill/drill.ts';
-import type { BackupPlan } from '../../drill/stored-plan.ts';
+import type { BackupPlan, LostBackupPlan } from '../../drill/stored-plan.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { STORED_BACKUP } from '../../drill/failure-class.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -145,13 +145,10 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
   return declared;
 }
 
-/** A backup that lacks the compose files is a result, as is one that lacks a dump. */
+/** The backup lacks the compose files, or the dump of a drill without them. That is a failed drill, not a usage error. */
 function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
   const isAlone = isDumpAlone(written);
-  const fail = (): never => {
-    throw lost;
-  };
-  const plan: BackupPlan = {
+  const plan: LostBackupPlan = {
     kind: 'stored-backup',
     failure: STORED_BACKUP,
     topology: { managers: 1, workers: 0 },
@@ -171,15 +168,6 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
     ],
     listBackups: async () => [],
     find: () => Promise.reject(lost),
-    // The drill ends with `find`.
-    prepare: fail,
-    restore: fail,
-    expecting: fail,
-    differences: fail,
-    answers: fail,
-    verify: fail,
-    controls: fail,
-    coverage: fail,
   };
   const title =
     written.title ?? (isAlone ? 'restore of a dump' : 'does the last backup have the compose files?');
