@@ -42,6 +42,7 @@ export interface RunRequest
   readonly jobs?: number;
   readonly dumps?: RunSettings['dumps'];
   readonly images?: RunSettings['images'];
+  readonly ordinaryRuns?: RunSettings['ordinaryRuns'];
   readonly drillLimit?: Seconds;
   readonly check: boolean;
 }

@@ -171,9 +171,12 @@ export const runSubcommand = new Command('run')
         '--metrics': request.metrics,
         '--fail-on-regression': request.failOnRegression,
       });
-    const directory = ofSubjects.images ? join(reports, 'rehearsals') : reports;
+    // A rehearsal reads the history of the ordinary runs, and does not add to it.
+    const directories = ofSubjects.images
+      ? { reports: join(reports, 'rehearsals'), ordinaryRuns: resolve(reports) }
+      : { reports };
     const run = lastGood
       ? (await import('../../runner/last-good.ts')).findLastGood
       : (await import('../../runner/run.ts')).runDrills;
-    process.exitCode = await run(selection, { reports: directory, ...request, ...ofSubjects });
+    process.exitCode = await run(selection, { ...directories, ...request, ...ofSubjects });
   });

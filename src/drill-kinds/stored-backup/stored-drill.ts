@@ -23,7 +23,7 @@ import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import { prepareSwarm, restoreBackup } from '../../pipeline/restore/restorer/restore-backup.ts';
 import { type FoundBackup, restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
 import { recordMigration, restoreForUpgrade } from './upgrade.ts';
-import { listReplaced } from '../../project/drill-file/other-images.ts';
+import { isUpgrade, listReplaced } from '../../project/drill-file/other-images.ts';
 import { monotonic } from '../../support/clock.ts';
 import { scopeOf } from '../../pipeline/plan/scope.ts';
 import { coverageOfStack } from '../../pipeline/verify/checks/coverage.ts';
@@ -55,13 +55,12 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
   const restorer = restorerOf(read);
   const runner = isDumpAlone(written) ? 'dump' : 'yaml';
   const upgrade = listReplaced(read.stacks);
-  const isUpgrade = upgrade.length > 0;
   let upAt: number | undefined;
   const plan: BackupPlan<FoundBackup, RestoredStacks> = {
     kind: 'stored-backup',
     ...describeConditions(read),
-    ...describePlan(read, isUpgrade),
-    ...(isUpgrade && { upgrade }),
+    ...describePlan(read),
+    ...(isUpgrade(read) && { upgrade }),
     scope: scopeOf(written),
 
     // Before any node starts.
@@ -101,7 +100,7 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
 
     // On an empty swarm.
     prepare: (empty) => prepareSwarm(read, restorer, empty),
-    restore: (empty) => (isUpgrade ? restoreForUpgrade : restoreBackup)(read, restorer, empty),
+    restore: (empty) => (isUpgrade(read) ? restoreForUpgrade : restoreBackup)(read, restorer, empty),
     differences: ({ restored }) => restored.data.differences,
     expecting: ({ restored }) => ({
       ...restored,
@@ -113,7 +112,10 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
     async answers({ restored, reports }) {
       const { session, questions, answers, startedAt, runbook, found } = restored;
       // A query must not see the data before the application has migrated it.
-      if (isUpgrade && (runner === 'dump' || (await areServicesUp(restored, { drillFile: file, reports }))))
+      if (
+        isUpgrade(read) &&
+        (runner === 'dump' || (await areServicesUp(restored, { drillFile: file, reports })))
+      )
         upAt = monotonic();
       // The servers of a dump alone have already responded, because their rows were counted.
       if (questions.length === 0 && runner === 'dump') return { answered: true };
@@ -131,13 +133,13 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
       const { asked, found } = restored;
       if (found.manifests) await reportProduction(asked, found.manifests);
       await recordNewestRecords(restored);
-      if (isUpgrade) await recordMigration(restored, upAt);
+      if (isUpgrade(read)) await recordMigration(restored, upAt);
     },
     controls: ({ restored, reports, spare }) =>
       selectChecks(restored, { runner, stages: ['controls'], drillFile: file, reports, spare }),
     coverage: ({ restored, results }) => coverageOfStack(restored, results),
   };
-  const title = isUpgrade
+  const title = isUpgrade(read)
     ? `rehearsal of an upgrade to ${upgrade.map(({ to }) => to).join(' and ')}`
     : (drill.title ?? titleOf(read));
   const declared = declare(title, file, plan);
@@ -189,12 +191,12 @@ export function readOf(drill: Drill): ReadDrill | undefined {
 }
 
 /** Returns the properties of the plan that don't depend on the contents of the backup. */
-const describePlan = ({ runbook, stacks, targets }: ReadDrill, isUpgrade: boolean) => ({
+const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
   failure: STORED_BACKUP,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
   ...(hasNoApplication({ stacks })
     ? { hasNoApplication: true as const, hasFilesInBackup: true as const }
-    : !runbook && !isUpgrade && stacks.length > 0 && { isRestorable: true as const }),
+    : !runbook && !isUpgrade({ stacks }) && stacks.length > 0 && { isRestorable: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
 });
 

@@ -35,6 +35,10 @@ export function withAskedImages(stacks: readonly StackFacts[]): readonly StackFa
   }));
 }
 
+/** Whether the drill is an upgrade rehearsal: `--image` has replaced the image of a service. */
+export const isUpgrade = ({ stacks }: { readonly stacks: readonly StackFacts[] }): boolean =>
+  stacks.some(({ services }) => services.some(({ replaces }) => replaces !== undefined));
+
 export const listReplaced = (stacks: readonly StackFacts[]): ReplacedImage[] =>
   stacks.flatMap((stack) =>
     stack.services.flatMap((service) => {

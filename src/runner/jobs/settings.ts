@@ -11,7 +11,7 @@ import { ignoreReports } from '../ignore-reports.ts';
 
 export interface RunSettings extends Pick<
   RunOptions,
-  'seed' | 'size' | 'keep' | 'objectives' | 'shard' | 'engineVersion' | 'at'
+  'seed' | 'size' | 'keep' | 'objectives' | 'shard' | 'engineVersion' | 'at' | 'ordinaryRuns'
 > {
   /** Names the run in its evidence: 16 hexadecimal digits. */
   readonly runId: string;
@@ -61,6 +61,7 @@ export function settingsIn(
     at,
     dumps,
     images,
+    ordinaryRuns,
   }: Omit<RequestedSettings, 'reports' | 'isShared'> = {},
   runId = createRunId(),
 ): RunSettings {
@@ -79,6 +80,7 @@ export function settingsIn(
     at,
     dumps,
     images,
+    ordinaryRuns,
   };
 }
 
@@ -104,7 +106,6 @@ export const drillOptions = (run: RunSettings, drill: string, alias = drill): Ru
   // Another dump with the same name may be of another database, and a rehearsal changes no history.
   reports: (run.dumps?.[drill] ?? run.images) ? undefined : dirname(run.directory),
   isGivenDump: run.dumps?.[drill] !== undefined,
-  ordinaryRuns: run.images && resolve(run.directory, '../..'),
   rerunCommand: formatRerunCommand(alias, run),
   signal: new AbortController().signal,
 });

@@ -1,4 +1,5 @@
 // Compares what came back with the backups before, and with production where its backup job wrote down what there was.
+import { isUpgrade } from '../../../project/drill-file/other-images.ts';
 import { acceptCommand, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights } from '../trends/check-nights.ts';
 import type { Compared } from '../trends/compared.ts';
@@ -78,7 +79,7 @@ async function compareAll(
       production: production.get(of),
       inManifest: kindsIn(inManifest.get(of)),
       deletions: deletions.filter((one) => one.of === of),
-      isUpgrade: restored.found.ordinaryRuns !== undefined,
+      isUpgrade: isUpgrade(restored.session),
     };
     const {
       gone,

@@ -13,7 +13,7 @@ import { readText } from '../../../support/read-text.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
-import { listReplaced } from '../../../project/drill-file/other-images.ts';
+import { isUpgrade } from '../../../project/drill-file/other-images.ts';
 import { type HostFile, listFiles } from '../../deploy/host-files.ts';
 import { readCommitted } from '../../../project/mounts/clone.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -83,7 +83,7 @@ function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: stri
 
 async function write(restored: RestoredStacks, drillFile: string, proof: Proof): Promise<void> {
   // The file is about the images of the compose files.
-  if (listReplaced(restored.session.stacks).length > 0) return;
+  if (isUpgrade(restored.session)) return;
   const file = fileOf(drillFile);
   await writeAtomically(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () => console.log(describeProof(proof, restored, file)),

@@ -5,6 +5,7 @@ import type { Volume } from '../../../lab/containers/volume.ts';
 import type { Counted } from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { monotonic, type Seconds } from '../../../support/clock.ts';
+import { isUpgrade } from '../../../project/drill-file/other-images.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
@@ -103,11 +104,11 @@ export const answeringServices = ({
   ]);
 
 export const remembering = (
-  { found }: RestoredStacks,
+  { found, session }: RestoredStacks,
   { drillFile, reports }: CheckContext,
 ): Remembering => ({
   drillFile,
   reports: found.ordinaryRuns ?? reports,
   isAside: found.at !== undefined,
-  isUpgrade: found.ordinaryRuns !== undefined,
+  isUpgrade: isUpgrade(session),
 });
