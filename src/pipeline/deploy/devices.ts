@@ -1,7 +1,7 @@
 // Which paths are devices of the machine. The lab may be on a machine that is in use, and its nodes see that machine's disks and radio sticks.
 import { posix } from 'node:path';
 
-/** These have nothing of the machine. runbook/engine.py gets the pattern, so Python has to read it alike. */
+/** These have nothing of the machine. scripts/engine.py gets the pattern, so Python has to read it alike. */
 export const HARMLESS_DEVICE = /^\/dev\/(?:net\/tun|fuse|null|zero|u?random|shm(?:\/.*)?)$/;
 
 export const isHarmlessDevice = (path: string): boolean => HARMLESS_DEVICE.test(posix.normalize(path));
