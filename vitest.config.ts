@@ -9,7 +9,7 @@ import { SkippedReporter } from './test/schedule/skipped.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
-const LOADER = new URL('src/build/register.mjs', import.meta.url).href;
+const LOADER = new URL('test/support/typescript/register.mjs', import.meta.url).href;
 // This process runs what `globalSetup` names.
 await import(LOADER);
 process.env['PATH'] = pathWithOwnPython();

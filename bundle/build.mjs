@@ -3,13 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { leaveOut, UNUSED } from '../src/build/libraries.mjs';
-import { licensesOf } from '../src/build/licenses.mjs';
+import { licensesOf } from './licenses.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
+/** Loaded with dockerode, for BuildKit and ssh. This program builds without the first, and starts OpenSSH for the second. */
+const UNUSED = /^(?:ssh2|protobufjs|@grpc\/grpc-js|@grpc\/proto-loader)$/;
+
 /** Only for drills, and for registries with a login. */
-const NOT_ON_MANAGERS = /^(?:testcontainers\/.*|glob|undici)$/;
+const NOT_ON_MANAGERS = /^(?:testcontainers(?:\/.*)?|glob|undici)$/;
 
 /** These modules read files next to themselves, but only in functions that the bundle never calls. */
 const READS_ONLY_IN_DRILLS = /^src\/(?:support\/project\.ts$|databases\/sqlite\/)/;
@@ -31,6 +33,15 @@ if (major < 20 || (major === 20 && minor < 9)) {
   process.exit(2);
 }
 const require = createRequire(process.argv[1]), module = { exports: {} };`;
+
+/** Puts an empty module in place of these. @param {RegExp} names @returns {import('esbuild').Plugin} */
+const leaveOut = (names) => ({
+  name: 'unused',
+  setup(building) {
+    building.onResolve({ filter: names }, ({ path }) => ({ path, namespace: 'unused' }));
+    building.onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents: 'module.exports = {};' }));
+  },
+});
 
 /**
  * Returns the text of the file.

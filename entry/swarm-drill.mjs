@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command `swarm-drill`.
-import { startProgram } from './load.mjs';
+// The command `swarm-drill`. A clone that is linked with `npm link` starts from its sources, which brings dist/ up to date.
+import { existsSync } from 'node:fs';
 
-await startProgram();
+await import(`../${existsSync(new URL('../src', import.meta.url)) ? 'src' : 'dist'}/cli/start.mjs`);

@@ -83,7 +83,7 @@ function requireAtMost(limit: number, ratio: number): void {
 async function inOwnProcess(task: Task): Promise<Measured> {
   const argv = [
     '--import',
-    join(PACKAGE, 'src/build/register.mjs'),
+    join(PACKAGE, 'test/support/typescript/register.mjs'),
     join(import.meta.dirname, 'measure-one.ts'),
   ];
   return JSON.parse(await runProgram(process.execPath, [...argv, JSON.stringify(task)])) as Measured;

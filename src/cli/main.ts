@@ -4,7 +4,7 @@ import { type Commands, runCommandLine } from './command-line.ts';
 import { GROUPS, LISTINGS } from './listings.ts';
 import { takeKeyVariable } from '../records/evidence/key-variable.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
-import { hideCryptoWarning } from '../support/quiet-node.ts';
+import { hideExperimentalWarnings } from '../support/quiet-node.ts';
 
 const COMMANDS: Commands = {
   run: async () => (await import('./commands/run.ts')).runSubcommand,
@@ -54,7 +54,7 @@ Exit codes of \`run\`: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage er
 
 exitWithParent();
 takeKeyVariable();
-hideCryptoWarning();
+hideExperimentalWarnings();
 tolerateDrillFiles();
 await runCommandLine(process.argv.slice(2), {
   description:

@@ -31,10 +31,14 @@ try {
 
 /** @param {string[]} args */
 async function startClone(args) {
-  const { installClone, compileClone } = await import('./prepare-clone.mjs');
-  await installClone(root, args, ended.signal);
+  const [{ installDependencies }, { makeBase }, { updateDist }] = await Promise.all([
+    import('./install.mjs'),
+    import('./head-start.mjs'),
+    import('./update-dist.mjs'),
+  ]);
+  await installDependencies(root, () => makeBase(args, ended.signal));
   // Linters have to run on sources with mistakes, too.
-  await (args[0] === 'exec' ? exec(args.slice(1)) : runMain(await compileClone(root)));
+  await (args[0] === 'exec' ? exec(args.slice(1)) : runMain(await updateDist()));
 }
 
 /** @param {URL} dist */

@@ -4,7 +4,7 @@ import type { Drill } from '../drill/plan.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
 import type { Topology } from '../lab/swarm/name-nodes.ts';
 import { usage } from '../support/errors.ts';
-import { describeOptionsError } from '../support/schema-issues.ts';
+import { describeOptionsError, WITH_DETAILS } from '../support/schema-issues.ts';
 import { BackupDrill, type BackupDrillInput } from '../project/drill-file/definition.ts';
 import { readFields } from '../project/drill-file/read-fields.ts';
 import { tagsOf } from '../pipeline/plan/conditions.ts';
@@ -50,7 +50,7 @@ export const backupDrill = <A = NamedAftermath>({
       ...(disaster && { disaster: typeof disaster === 'function' ? 'total-loss' : disaster }),
       ...(nodes && { nodes: numbers }),
     },
-    { reportInput: true },
+    WITH_DETAILS,
   );
   if (!parsed.success)
     throw usage(

@@ -1,10 +1,13 @@
 // Describes why a value does not fit its zod schema: the field, what was expected, and what it contains.
-import type { z } from 'zod';
+import { z } from 'zod';
 import { isSecret } from './redaction/passwords.ts';
 
 export type Issue = z.core.$ZodIssue;
 
-/** @param error from parsing with `reportInput: true` */
+/** For `safeParse`. Without `error`, a drill that calls `z.config` would change these messages: all copies of zod share their settings. */
+export const WITH_DETAILS = { reportInput: true, error: z.locales.en().localeError };
+
+/** @param error from parsing `WITH_DETAILS` */
 export const listIssues = (error: z.ZodError): Issue[] => error.issues.flatMap(resolveUnion);
 
 /** Returns e.g. `notify[0].kind`. */

@@ -16,7 +16,7 @@ import {
 } from 'yaml';
 import type { z } from 'zod';
 import { usage } from './errors.ts';
-import { describeIssue, type Issue, listIssues } from './schema-issues.ts';
+import { describeIssue, type Issue, listIssues, WITH_DETAILS } from './schema-issues.ts';
 import { requireFewValues, requireWithinLimits } from './yaml-limits.ts';
 
 interface YamlSource {
@@ -199,7 +199,7 @@ export function parseYaml<T>(schema: z.ZodType<T>, text: string, source: YamlSou
   const tree = readYaml(text, source);
   if (tree.value === undefined) throw usage(`${name}: expected fields, got an empty file`, hint);
   if (!hideValues) tree.requireClearNumbers();
-  const { success, data, error: mistakes } = schema.safeParse(tree.value, { reportInput: true });
+  const { success, data, error: mistakes } = schema.safeParse(tree.value, WITH_DETAILS);
   if (success) return data;
   const reasons = listIssues(mistakes).map(
     (issue) => `${name}, ${describe(findPosition(tree, issue))}: ${describeIssue(issue, { hideValues })}`,

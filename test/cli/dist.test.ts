@@ -14,7 +14,20 @@ const inClone = (path = ''): string => join(home, 'clone', path);
 beforeEach(async () => {
   home = await mkdtemp(join(tmpdir(), 'swarm-drill-dist-'));
   await execa('mkdir', [inClone()]);
-  await execa('cp', ['-a', 'package.json', 'package-lock.json', 'src', 'dist', inClone()], { cwd: ROOT });
+  await execa(
+    'cp',
+    [
+      '-a',
+      'package.json',
+      'package-lock.json',
+      'tsconfig.json',
+      'tsconfig.build.json',
+      'src',
+      'dist',
+      inClone(),
+    ],
+    { cwd: ROOT },
+  );
   await symlink(join(ROOT, 'node_modules'), inClone('node_modules'));
 });
 afterEach(() => rm(home, { recursive: true }));
@@ -44,7 +57,7 @@ test('names a mistake in a source, and takes back what it had compiled beside it
   await writeFile(broken, '\nconst a = (;');
   const { exitCode, stderr } = await start();
   expect(exitCode).toBe(2);
-  expect(stderr).toContain(`${broken}:2`);
+  expect(stderr).toContain('src/workload.ts(2,12): error');
   await Promise.all([writeFile(changed, before[0]), writeFile(broken, before[1])]);
   expect(await start()).toMatchObject({ exitCode: 0, stdout: readVersion() });
 });

@@ -51,10 +51,12 @@ test('--help lists each command under a task, with init and run first', async ()
   expect(stdout).toMatch(/run backups\/shop\.dump[^]*run shop --image/);
 });
 
-test('--help loads no command and no bundled library', async () => {
+test('--help loads no command and no large library', async () => {
   const loaded = await loadedBy('--help');
   expect(loaded).toContain('dist/cli/main.js');
-  expect(matching(loaded, /^dist\/(?:cli\/commands|libraries)\//)).toEqual([]);
+  expect(matching(loaded, /^dist\/cli\/commands\/|^node_modules\/(?:zod|yaml|execa|dockerode)\//)).toEqual(
+    [],
+  );
 });
 
 test('`help` loads the command that it is asked about, and no other', async () => {
@@ -68,5 +70,10 @@ test('validate loads nothing that writes reports, starts containers or compiles 
   await execa(process.execPath, [MAIN, 'init', '--example'], { cwd: project });
   const loaded = await loadedBy('validate', 'example');
   expect(loaded).toContain('dist/cli/commands/validate.js');
-  expect(matching(loaded, /mustache|testcontainers|wasm-typescript|node_modules\/typescript\//)).toEqual([]);
+  expect(
+    matching(
+      loaded,
+      /mustache|node_modules\/(?:testcontainers|jiti|age-encryption)\/|node_modules\/typescript\//,
+    ),
+  ).toEqual([]);
 });

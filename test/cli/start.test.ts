@@ -37,7 +37,7 @@ if (args[0] === 'wait') {
 /** What runs before there are dependencies. */
 const PLAIN_JAVASCRIPT = [
   ...['src/cli/start.mjs', 'src/cli/install.mjs', 'src/cli/head-start.mjs'],
-  ...['src/cli/start-error.mjs', 'src/cli/prepare-clone.mjs'],
+  ...['src/cli/start-error.mjs'],
   ...[
     'src/support/lock.mjs',
     'src/support/cache-directory.mjs',
@@ -51,14 +51,14 @@ const PLAIN_JAVASCRIPT = [
 let project: string;
 beforeEach(async () => {
   project = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
-  for (const folder of ['src/cli', 'src/support/program', 'src/lab/image', 'src/build', 'dist/cli', 'npm'])
+  for (const folder of ['src/cli', 'src/support/program', 'src/lab/image', 'dist/cli', 'npm'])
     await mkdir(join(project, folder), { recursive: true });
   for (const file of PLAIN_JAVASCRIPT) await copyFile(join(ROOT, file), join(project, file));
   await writeFile(join(project, 'package.json'), '{"type":"module"}');
   await writeFile(join(project, 'package-lock.json'), '{}');
   // dist.test.ts has the real one, which needs the dependencies.
   const compiled = `export const updateDist = async () => new URL('../../dist/', import.meta.url);`;
-  await writeFile(join(project, 'src/build/dist.mjs'), compiled);
+  await writeFile(join(project, 'src/cli/update-dist.mjs'), compiled);
   await writeFile(join(project, 'dist/cli/main.js'), MAIN);
   await writeFile(join(project, 'npm/npm-cli.js'), NPM);
 });

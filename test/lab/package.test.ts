@@ -92,7 +92,7 @@ test(
   },
 );
 
-test('the library can be imported, and refuses a Node.js that is too old in words', async () => {
+test('the library can be imported, and the command refuses a Node.js that is too old in words', async () => {
   const program = `import('swarm-drill').then(({ drill }) => console.log(typeof drill), ({ message }) => console.log(message))`;
   expect((await project.run('node', '-e', program)).stdout).toBe('function');
   // Vitest is not installed there.
@@ -100,7 +100,7 @@ test('the library can be imported, and refuses a Node.js that is too old in word
   expect((await project.run('node', '-e', tests)).stdout).toBe('drills');
   const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.18.3' } })`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(older)}`;
-  expect((await project.run('node', preload, '-e', program)).stdout).toContain(
+  expect((await project.run('node', preload, 'node_modules/.bin/swarm-drill')).stderr).toContain(
     'expected Node.js 20 (from 20.19), or Node.js 22.12 or newer, got 20.18.3',
   );
 });

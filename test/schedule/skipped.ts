@@ -1,6 +1,6 @@
 // A reporter of vitest that counts the skipped tests, in one line for each thing that the machine lacks. What they would prove is unproven here.
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
-import { groupBy } from '../../src/support/backports/collections.ts';
+import { groupBy } from '../../src/support/backports/backports.ts';
 import { count } from '../../src/support/count.ts';
 
 export class SkippedReporter implements Reporter {

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 export const ROOT = join(import.meta.dirname, '../..');
 export const MAIN = join(ROOT, 'dist/cli/main.js');
 /** Arguments of Node.js for a script that is in TypeScript, or imports sources. */
-export const WITH_SOURCES = ['--import', join(ROOT, 'src/build/register.mjs')];
+export const WITH_SOURCES = ['--import', join(ROOT, 'test/support/typescript/register.mjs')];
 
 export interface ProgramResult {
   readonly exitCode: number | undefined;

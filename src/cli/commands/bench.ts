@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { PACKAGE } from '../../support/project.ts';
-import { loadTypeScript } from '../../loader/loader.mjs';
 
 export const benchSubcommand = new Command('bench')
   .description('measure how fast swarm-drill is on this machine')
@@ -11,7 +10,7 @@ export const benchSubcommand = new Command('bench')
     'what to measure: swarm, drill, manifest, restore, stored, jobs, first-run, contents (default: all these), watch, copies, commits, example, growth, parts or production-manifest',
   )
   .action(async (parts: string[]) => {
-    loadTypeScript();
+    await import(join(PACKAGE, 'test/support/typescript/register.mjs'));
     const { bench } = (await import(join(PACKAGE, 'bench/bench.ts'))) as {
       bench: (parts: readonly string[]) => Promise<void>;
     };

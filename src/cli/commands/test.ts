@@ -1,7 +1,6 @@
 // swarm-drill test: runs this project's tests with vitest. Drills are run with `run`.
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { loadTypeScript } from '../../loader/loader.mjs';
 import { PACKAGE } from '../../support/project.ts';
 
 export const testSubcommand = new Command('test')
@@ -25,7 +24,7 @@ export const testSubcommand = new Command('test')
   });
 
 async function quickProjects(): Promise<string[]> {
-  loadTypeScript();
+  await import(join(PACKAGE, 'test/support/typescript/register.mjs'));
   const { projectsAt } = (await import(join(PACKAGE, 'test/schedule/projects.ts'))) as {
     projectsAt: (time: 'quick') => string[];
   };

@@ -5,7 +5,7 @@ import { callingFile } from '../../drill/drill.ts';
 import type { Volume } from '../../lab/containers/volume.ts';
 import { StoreSource } from '../../sources/kinds.ts';
 import { usage } from '../../support/errors.ts';
-import { describeOptionsError } from '../../support/schema-issues.ts';
+import { describeOptionsError, WITH_DETAILS } from '../../support/schema-issues.ts';
 import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../../project/drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../../pipeline/locate/find-stored.ts';
@@ -44,7 +44,7 @@ export interface StoredBackup {
  */
 export function storedBackup(source: StoredBackupSource): StoredBackup {
   const file = callingFile();
-  const { data: from, error } = StoreSource.safeParse(source, { reportInput: true });
+  const { data: from, error } = StoreSource.safeParse(source, WITH_DETAILS);
   if (!from)
     throw usage(
       `storedBackup: the backup source is not valid: ${describeOptionsError(error)}`,

@@ -16,8 +16,11 @@ export const linesIn = (stack = ''): Line[] =>
 
 export const isOfLibrary = ({ path }: Line): boolean => path.includes('/node_modules/');
 
+/** With `--enable-source-maps`, a stack names src/ instead of dist/. */
+const PROGRAM = ['../..', '../../../src/'].map((folder) => fileURLToPath(new URL(folder, import.meta.url)));
+
 export const isOwnCode = (line: Line): boolean =>
-  !isOfLibrary(line) && !line.path.startsWith(fileURLToPath(new URL('../..', import.meta.url)));
+  !isOfLibrary(line) && !PROGRAM.some((folder) => line.path.startsWith(folder));
 
 /** Returns e.g. `drills/shop.drill.ts:12`. */
 export const placeOf = ({ path, line }: Line): string => `${relative(process.cwd(), path)}:${line}`;

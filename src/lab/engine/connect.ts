@@ -1,5 +1,5 @@
 // Connects to engines at an address or inside a container.
-import Docker from 'dockerode';
+import type Docker from 'dockerode';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
@@ -12,6 +12,7 @@ import { configDirectory } from './contexts.ts';
 import { type Engine, engineOver } from './engine.ts';
 import { dialThrough } from './process.ts';
 import { DialingAgent } from './dialing-agent.ts';
+import { loadDockerode } from '../../support/libraries.cjs';
 
 /** @throws DrillError `usage` */
 export function clientAt(host: string): Docker {
@@ -38,7 +39,7 @@ function createClient(options: Docker.DockerOptions): Docker {
   const { DOCKER_HOST } = process.env;
   delete process.env['DOCKER_HOST'];
   try {
-    return new Docker(options);
+    return new (loadDockerode())(options);
   } finally {
     if (DOCKER_HOST !== undefined) process.env['DOCKER_HOST'] = DOCKER_HOST;
   }

@@ -1,16 +1,16 @@
 // The keys of a vault: made for one drill, and kept in this process only, as in a safe outside of vault and swarm.
-import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { randomBytes } from 'node:crypto';
 import { finding } from '../../support/errors.ts';
+import { loadAge } from '../../support/libraries.cjs';
 
 export type KeyRing = Awaited<ReturnType<typeof makeKeys>>;
 
 export async function makeKeys() {
-  let own: string | undefined = await generateIdentity();
+  let own: string | undefined = await loadAge().generateIdentity();
   const secrets = new Map<string, string>();
   return {
     /** An age recipient: it encrypts, and decrypts nothing. */
-    recipient: await identityToRecipient(own),
+    recipient: await loadAge().identityToRecipient(own),
 
     /** Returns the age identity that decrypts what was encrypted for `recipient`. @throws DrillError `key-lost` */
     get identity(): string {
@@ -33,7 +33,7 @@ export async function makeKeys() {
 
     /** Replaces the identity, as if that of another vault had been taken from the safe. */
     async replaceIdentity(): Promise<void> {
-      own = await generateIdentity();
+      own = await loadAge().generateIdentity();
     },
 
     /** Forgets every key, as if the safe were lost, too. */

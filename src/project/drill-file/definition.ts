@@ -11,7 +11,7 @@ import { Disasters } from './failure-fields.ts';
 import { BackupJob, OwnTests, SeedStep } from './job-fields.ts';
 import { Headers } from './headers.ts';
 import { composeFilesOf, isInBackup } from './in-backup.ts';
-import { describeOptionsError } from '../../support/schema-issues.ts';
+import { describeOptionsError, WITH_DETAILS } from '../../support/schema-issues.ts';
 
 /** Swarm allows no other characters in the names of services, which begin with that of their stack. */
 export const isStackName = (name: string): boolean => /^[a-z0-9][a-z0-9_-]*$/i.test(name);
@@ -193,7 +193,7 @@ const RunbookEntry = z.strictObject({
 
 /** For a drill in TypeScript. @throws DrillError `usage` */
 export function parseRunbook(fields: z.input<typeof RunbookEntry>): z.infer<typeof RunbookEntry> {
-  const { data, error } = RunbookEntry.safeParse(fields, { reportInput: true });
+  const { data, error } = RunbookEntry.safeParse(fields, WITH_DETAILS);
   if (data) return data;
   throw usage(
     `runbook: ${describeOptionsError(error)}`,

@@ -4,7 +4,7 @@ import type { OtherDrills } from '../../drill/runtime.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
-import { hideCryptoWarning } from '../../support/quiet-node.ts';
+import { hideExperimentalWarnings } from '../../support/quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
 import { askForBackup, askForImages } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
@@ -15,13 +15,14 @@ import { loadDrills } from '../select/drill-files.ts';
 import { diedOf, type DrillEnd, type Start, type ToDrill, forwardRedactedText } from './messages.ts';
 import { watchUnhandled } from './unhandled.ts';
 import { FOR_STORED } from './idle-process.ts';
+import { loadYamlDrills } from '../select/load-parts.ts';
 
 endWithProgram();
-hideCryptoWarning();
+hideExperimentalWarnings();
 forwardRedactedText();
 const unhandled = watchUnhandled();
 // The first process of a run starts early, so it can load these modules while the lab opens.
-if (process.argv.includes(FOR_STORED)) void import('../../drill-kinds/backup-drill.ts');
+if (process.argv.includes(FOR_STORED)) loadYamlDrills();
 process.once('message', (message) => void serve(message as Start));
 
 async function serve(start: Start): Promise<void> {

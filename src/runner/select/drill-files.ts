@@ -1,7 +1,6 @@
 // Finds the drills of the project: each file is drills/<name>.drill.ts, or any other in the project that is named by its path.
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { DRILL_SUFFIX, type DrillFile, listDrillFiles, toDrillFile } from '../../drill/file-name.ts';
 import { declaredDrills } from '../../drill/drill.ts';
 import type { Drill, UnloadedPlan } from '../../drill/plan.ts';
@@ -11,7 +10,7 @@ import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import { loadOwnCode } from '../jobs/unhandled.ts';
 import { groupBy } from '../../support/backports/backports.ts';
-import { loadTypeScript } from '../../loader/loader.mjs';
+import { loadTypeScriptDrills, loadYamlDrills } from './load-parts.ts';
 
 const SUFFIXES = '*.drill.ts or *.drill.yml';
 
@@ -106,7 +105,7 @@ export async function tryToLoad(file: DrillFile): Promise<Drill[]> {
 /** The job of a pull request has no secrets, which a nightly drill may name. @returns undefined if nobody can know them */
 async function readTagsOf({ file }: DrillFile): Promise<readonly Tag[] | undefined> {
   if (/\.ts$/i.test(file)) return undefined;
-  const { readTags } = await import('../../drill-kinds/backup-drill.ts');
+  const { readTags } = loadYamlDrills();
   return readTags(file).catch(() => undefined);
 }
 
@@ -154,24 +153,16 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
 /** A drill of a stored backup is declared when its compose files are read: it is what its module exports. */
 async function importDrill(file: string): Promise<void> {
   if (!/\.ts$/i.test(file)) {
-    const { requireFinished } = await import('../../operations/init/unfinished.ts');
+    const { requireFinished, loadDrillFile } = loadYamlDrills();
     await requireFinished(file);
-    const { loadDrillFile } = await import('../../drill-kinds/backup-drill.ts');
     await loadDrillFile(file);
     return;
   }
-  await prepareForTypeScript();
-  const { default: declared } = (await loadOwnCode(() => import(pathToFileURL(file).href))) as {
+  const { importTypeScript } = loadTypeScriptDrills();
+  const { default: declared } = (await loadOwnCode(() => importTypeScript(file))) as {
     readonly default?: unknown;
   };
   await declared;
-}
-
-async function prepareForTypeScript(): Promise<void> {
-  // First, because each import takes several times as long afterwards in Node.js 20.
-  await Promise.all([import('../../index.ts'), import('../../workload.ts')]);
-  if (!('AsyncDisposableStack' in globalThis)) await import('../../loader/newer-globals.mjs');
-  loadTypeScript();
 }
 
 /** Drills are known by name, also in the directory of a run: of two with one name, only one would run. */
@@ -200,7 +191,7 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
 const withoutLoader = (trace: string): string =>
   trace
     .split('\n')
-    .filter((line) => !/^ +at .*(node:internal|\/dist\/(cli|runner|loader)\/)/.test(line))
+    .filter((line) => !/^ +at .*(node:internal|\/node_modules\/jiti\/|\/dist\/(cli|runner)\/)/.test(line))
     .join('\n');
 
 const noSuchFile = (path: string): Error =>

@@ -25,7 +25,7 @@ const program = ts.createProgram(process.argv.slice(2), {
   skipLibCheck: true,
   // Node.js requires file extensions in imports.
   allowImportingTsExtensions: true,
-  // The library that the drills get: see src/loader/hooks.mjs.
+  // The library that the drills get: see src/runner/select/import-typescript.ts.
   paths: {
     ...settings.options.paths,
     'swarm-drill': [declarations('index')],
@@ -34,7 +34,7 @@ const program = ts.createProgram(process.argv.slice(2), {
 });
 
 const userFiles = program.getSourceFiles().filter(isUserFile);
-/** Drills are modules, also where package.json has "type": "commonjs": see src/loader/hooks.mjs. */
+/** Drills are modules, also where package.json has "type": "commonjs": see src/runner/select/import-typescript.ts. */
 const ONLY_IN_COMMONJS = [1286, 1287, 1295, 1309, 1470];
 
 const errors = [

@@ -3,10 +3,10 @@ import { declaredDrills } from '../../drill/drill.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { forgetWorkloads } from '../../drill/workload-defaults.ts';
-import { forgetProjectFiles, takeImportedFiles } from '../../loader/loader.mjs';
 import { usage } from '../../support/errors.ts';
 import { onTextRead } from '../../support/read-text.ts';
 import { loadDrills } from '../select/drill-files.ts';
+import { forgetProjectModules, takeProjectModules } from './project-modules.ts';
 
 export interface Loaded {
   readonly drill: Drill;
@@ -18,13 +18,13 @@ let files = new Set<string>();
 
 /** Returns the files that the last attempt has read, also if it failed. */
 export function filesOfDrill(): readonly string[] {
-  for (const file of takeImportedFiles()) files.add(file);
+  for (const file of takeProjectModules()) files.add(file);
   return [...files];
 }
 
 /** @throws DrillError `usage` with the line of a mistake */
 export async function loadAnew({ name, file }: DrillFile): Promise<Loaded> {
-  forgetProjectFiles();
+  forgetProjectModules();
   forgetWorkloads();
   files = new Set([file]);
   const before = declaredDrills().length;

@@ -26,7 +26,7 @@ import { createPalette } from '../../terminal/palette.ts';
 import { ProgressTracker } from '../../terminal/progress-tracker.ts';
 import { formatDrill } from '../../terminal/summary.ts';
 import { withResolvers } from '../../support/backports/backports.ts';
-import { hideCryptoWarning } from '../../support/quiet-node.ts';
+import { hideExperimentalWarnings } from '../../support/quiet-node.ts';
 import { filesOfDrill, loadAnew } from './reload.ts';
 import { watchSaves } from './saves.ts';
 import { firstChanged, readSources } from './what-changed.ts';
@@ -34,7 +34,7 @@ import { firstChanged, readSources } from './what-changed.ts';
 type Event = { readonly type: 'save'; readonly at: number } | { readonly type: 'again' | 'over' | 'stop' };
 
 endWithProgram();
-hideCryptoWarning();
+hideExperimentalWarnings();
 forwardRedactedText();
 traceOrigins();
 const unhandled = watchUnhandled();

@@ -1,7 +1,6 @@
 // Decrypts and decompresses an archive as a stream; its first bytes show how.
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { Decrypter } from 'age-encryption';
 import { DrillError, finding, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { filter, runProgram, streamProgram } from '../../support/program/command.ts';
@@ -10,6 +9,7 @@ import { decodeText } from '../../support/read-text.ts';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { isZip, tarOfZip } from './zip.ts';
 import type { Keys } from '../store.ts';
+import { loadAge } from '../../support/libraries.cjs';
 
 const AGE = /^age-encryption\.org/;
 const FOR_SSH = /^(?:[ -~]+\n)*-> ssh-/;
@@ -70,7 +70,7 @@ async function decryptAge(
           adviseOnKey('AGE_PASSPHRASE'),
         );
   }
-  const decrypter = new Decrypter();
+  const decrypter = new (loadAge().Decrypter)();
   if (passphrase !== undefined) decrypter.addPassphrase(passphrase);
   for (const identity of identities) decrypter.addIdentity(identity);
   const decrypted = await decrypter

@@ -1,9 +1,19 @@
-// What this program needs and Node.js 20 lacks. Nothing here changes a global: the library also runs in the processes of its users.
-export { groupBy, iterate } from './collections.ts';
-export { AsyncDisposableStack } from './disposable-stack.ts';
+// What this program needs and Node.js 20 lacks. The polyfills change no global: the library also runs in the processes of its users.
+import PureStack from 'core-js-pure/es/async-disposable-stack/index.js';
+import pureGroupBy from 'core-js-pure/es/map/group-by.js';
+import pureWithResolvers from 'core-js-pure/es/promise/with-resolvers.js';
+
 export { fetchWithProxy } from './fetch.ts';
 export { globSync } from './glob.ts';
+export { iterate } from './collections.ts';
 export { createZstdCompress, createZstdDecompress } from './zstd.ts';
+
+export const AsyncDisposableStack: AsyncDisposableStackConstructor = PureStack;
+export type AsyncDisposableStack = globalThis.AsyncDisposableStack;
+
+/** As `Map.groupBy`. core-js-pure returns a class of its own. */
+export const groupBy = <K, T>(items: Iterable<T>, keyOf: (item: T, index: number) => K): Map<K, T[]> =>
+  new Map(pureGroupBy(items, keyOf));
 
 export interface Resolvers<T> {
   readonly promise: Promise<T>;
@@ -12,11 +22,7 @@ export interface Resolvers<T> {
 }
 
 /** As `Promise.withResolvers`. */
-export function withResolvers<T>(): Resolvers<T> {
-  let settle!: Omit<Resolvers<T>, 'promise'>;
-  const promise = new Promise<T>((resolve, reject) => (settle = { resolve, reject }));
-  return { promise, ...settle };
-}
+export const withResolvers = <T>(): Resolvers<T> => pureWithResolvers.call(Promise) as Resolvers<T>;
 
 /** Returns the file of each function that is running, as a path or URL. The first is that of the caller. */
 export function callingFiles(count: number): string[] {

@@ -1,17 +1,4 @@
-// What `Map.groupBy` and the methods of iterators do since Node.js 22.
-
-/** Returns the items by their key, both in the order in which they came. */
-export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T, index: number) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  let index = 0;
-  for (const item of items) {
-    const key = keyOf(item, index++);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
-  return groups;
-}
+// The methods of iterators, which Node.js has since version 22. Unlike there, the result can be iterated more than once.
 
 /** For more items than an array should hold: each one is made when it is asked for. */
 export const iterate = <T>(items: Iterable<T>): Lazy<T> => new Lazy(() => items[Symbol.iterator]());

@@ -1,13 +1,14 @@
 // The one way to run a program of the host: execa, with errors that say what was run and what it printed.
 import type { ChildProcess } from 'node:child_process';
 import { Readable } from 'node:stream';
-import { execa, ExecaError, type Options } from 'execa';
+import type { Options } from 'execa';
 import { knowNames } from '../redaction/names.ts';
 import { adviceIn, commandName, commandReason } from './command-reason.ts';
 import { hasRefused } from './machine-failure.ts';
 import { DrillError } from '../errors.ts';
 import { endGroupWithThisProcess, noteChild } from './children.ts';
 import { giveWay } from './background.ts';
+import { loadExeca } from '../libraries.cjs';
 
 export interface CommandOptions extends Pick<
   Options,
@@ -33,7 +34,7 @@ export async function runProgram(
 ): Promise<string> {
   const { hint, onWarnings, isHopeless, hasChildren = false, ...rest } = options;
   try {
-    const running = execa(file, args, {
+    const running = loadExeca().execa(file, args, {
       stdin: 'ignore',
       detached: hasChildren,
       ...rest,
@@ -72,7 +73,7 @@ export function streamProgram(
   args: readonly string[],
   { hint, input, isHopeless, translate = (error) => error, ...rest }: StreamOptions = {},
 ): Readable {
-  const running = execa(file, args, {
+  const running = loadExeca().execa(file, args, {
     ...rest,
     stdin: input ? 'pipe' : 'ignore',
     buffer: { stdout: false },
@@ -123,7 +124,7 @@ export const filter = (program: string, args: readonly string[], input: Readable
   });
 
 function explain(cause: unknown, argv: readonly string[], known: string | undefined): unknown {
-  if (!(cause instanceof ExecaError)) return cause;
+  if (!(cause instanceof loadExeca().ExecaError)) return cause;
   // The program may repeat the paths that it was given.
   knowNames(argv.filter((word) => /^\/[^\s@=]*$/.test(word)));
   const missing = cause.code === 'ENOENT';

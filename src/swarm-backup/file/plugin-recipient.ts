@@ -1,10 +1,11 @@
 // age recipients that only a program can encrypt for, e.g. age1yubikey1…: `age-plugin-yubikey`, which speaks the protocol of
 // https://c2sp.org/age-plugin on its standard streams.
-import { type Recipient, Stanza } from 'age-encryption';
+import type { Recipient, Stanza } from 'age-encryption';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { usage } from '../../support/errors.ts';
 import { runProgram } from '../../support/program/command.ts';
+import { loadAge } from '../../support/libraries.cjs';
 
 /** Returns the program for a recipient; undefined if it needs none. */
 export function pluginOf(recipient: string): string | undefined {
@@ -37,7 +38,7 @@ export const pluginRecipient = (recipient: string, program: string): Recipient =
           `${program} can't encrypt for ${recipient}: ${body.toString('utf8')}`,
           'Check this recipient (public key) in --recipient or --recipient-file, or pass a different one.',
         );
-      if (command === 'recipient-stanza') stanzas.push(new Stanza(args, body));
+      if (command === 'recipient-stanza') stanzas.push(new (loadAge().Stanza)(args, body));
     }
     if (stanzas.length === 0)
       throw usage(

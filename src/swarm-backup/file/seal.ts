@@ -1,9 +1,10 @@
 // Encrypts and decrypts a swarm file as a stream, with age (https://age-encryption.org/v1): for recipients or with a passphrase.
 // `age -d` decrypts it as well.
-import { Decrypter, Encrypter, identityToRecipient, type Identity, type Stanza } from 'age-encryption';
+import type { Identity, Stanza } from 'age-encryption';
 import { Readable } from 'node:stream';
 import { isInstalled, pluginOf, pluginRecipient } from './plugin-recipient.ts';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
+import { loadAge } from '../../support/libraries.cjs';
 
 /** What a file is encrypted with. */
 export type SealingKey =
@@ -27,7 +28,7 @@ const LEAST_WORK_FACTOR = 16;
 
 /** @returns the encrypted stream, and a key that this process can read it back with @throws DrillError of usage when the work factor is too small */
 export async function sealStream(plain: Readable, lock: SealingKey) {
-  const encrypter = new Encrypter();
+  const encrypter = new (loadAge().Encrypter)();
   let key: OpeningKey;
   if ('passphrase' in lock) {
     const { passphrase, workFactor = DEFAULT_WORK_FACTOR } = lock;
@@ -61,7 +62,7 @@ export const FETCH_AGAIN = 'Fetch the file again from your backup storage, or us
 
 /** Decrypts a stream. A flipped bit or a missing end is an error of the stream. @throws DrillError `wrong-key`, `not-a-swarm-file`, `file-damaged` */
 export async function openSealed(sealed: Readable, key: OpeningKey, name: string): Promise<Readable> {
-  const decrypter = new Decrypter();
+  const decrypter = new (loadAge().Decrypter)();
   const stanzaTypes = new Set<string>();
   decrypter.addIdentity({
     unwrapFileKey(stanzas: Stanza[]) {
@@ -122,7 +123,7 @@ export function checkRecipient(word: string, where: string, { isTyped = false } 
     );
   }
   try {
-    new Encrypter().addRecipient(word);
+    new (loadAge().Encrypter)().addRecipient(word);
   } catch {
     throw usage(
       `${where}: expected an age recipient (age1…), got ${word.length} characters in another format`,
@@ -134,7 +135,7 @@ export function checkRecipient(word: string, where: string, { isTyped = false } 
 /** @throws DrillError of usage, without the text itself */
 export async function checkIdentity(word: string, where: string): Promise<void> {
   try {
-    await identityToRecipient(word);
+    await loadAge().identityToRecipient(word);
   } catch {
     throw usage(
       `${where}: expected an age identity (AGE-SECRET-KEY-1…), got ${/^AGE-PLUGIN-/i.test(word) ? 'a plugin identity (AGE-PLUGIN-…)' : `${word.length} characters in another format`}`,

@@ -1,5 +1,5 @@
 // Writes the fixture projects with all their gaps and variants, for debugging, and prints their drill files:
-//   node --import ./src/build/register.mjs test/backup-jobs/real/write.ts <directory> [job...]
+//   node --import ./test/support/typescript/register.mjs test/backup-jobs/real/write.ts <directory> [job...]
 import { resolve } from 'node:path';
 import { JOBS } from './support/jobs.ts';
 import { writeProject } from './support/write-project.ts';

@@ -4,6 +4,7 @@ import type { ContainerSpec, Labels } from '../../engine/api.ts';
 import { clientAt, engineEnvironment } from '../../engine/connect.ts';
 import { nodeImage } from '../../image/engine-versions.ts';
 import type { LabFacts, EngineVersion } from '../../lab.ts';
+import { loadTestcontainers } from '../../../support/libraries.cjs';
 
 export type NodeRole = 'manager' | 'worker';
 
@@ -66,15 +67,11 @@ export const nodeContainer = (lab: LabFacts, spec: NodeSpec) =>
 /** Testcontainers looks for an engine once per process. */
 let runtime: Promise<ContainerRuntimeClient> | undefined;
 
-/** For a caller that has to wait anyway. Its type is hidden: a project does not install the library. */
-export const loadTestcontainers = (): Promise<unknown> => import('testcontainers');
-
 /** @returns the id of the container */
 export async function startNodeContainer(lab: LabFacts, spec: NodeSpec): Promise<string> {
   Object.assign(process.env, engineEnvironment(lab.host));
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
-  // Loaded late: it takes 0.25 s, which commands without a node need not spend.
-  const { GenericContainer, getContainerRuntimeClient, Wait } = await import('testcontainers');
+  const { GenericContainer, getContainerRuntimeClient, Wait } = loadTestcontainers();
   // ~/.testcontainers.properties may name another engine than DOCKER_HOST does.
   runtime ??= getContainerRuntimeClient();
   (await runtime).container.dockerode.modem = clientAt(lab.host).modem;

@@ -1,5 +1,6 @@
 // Disks of nodes: volumes that already contain the workload's images. A disk is a 2 MB copy of the engine's state; image layers are links
 // into the lab's template, which every node mounts read-only.
+import { setImmediate } from 'node:timers/promises';
 import { join } from 'node:path';
 import type { Labels } from '../../engine/api.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -9,7 +10,8 @@ import { imageReference } from '../../image/images.ts';
 import type { LabFacts } from '../../lab.ts';
 import { runProgram } from '../../../support/program/command.ts';
 import type { Scope } from '../../../support/scope.ts';
-import { loadTestcontainers, type NodeIdentity, TEMPLATE_MOUNT } from './container.ts';
+import { loadTestcontainers } from '../../../support/libraries.cjs';
+import { type NodeIdentity, TEMPLATE_MOUNT } from './container.ts';
 
 /**
  * Makes a disk in the empty directory `$2` from the template `$1`. Leaves out the engine's identity, and networks: removing and recreating
@@ -63,7 +65,7 @@ export async function openDisks({ lab, engine, scope, labels, helper, network, a
     NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
   });
   // The first node needs it next.
-  await Promise.all([containers.start(helper), loadTestcontainers()]);
+  await Promise.all([containers.start(helper), setImmediate().then(loadTestcontainers)]);
 
   /** Path of a volume in the helper. */
   const pathOf = (volume: string): string => `/volumes/${volume}/_data`;

@@ -21,14 +21,14 @@ test('items are made only when they are asked for, and anew for each reader', ()
 test('a stack that was moved disposes nothing, and the new one disposes once', async () => {
   const undone: string[] = [];
   const stack = new AsyncDisposableStack();
-  stack.defer(() => undone.push('first'));
+  stack.defer(() => void undone.push('first'));
   stack.use({ [Symbol.dispose]: () => void undone.push('second') });
   const moved = stack.move();
   await stack.disposeAsync();
   expect(undone).toEqual([]);
   await Promise.all([moved.disposeAsync(), moved.disposeAsync()]);
   expect(undone).toEqual(['second', 'first']);
-  expect(() => moved.defer(() => undefined)).toThrow('disposed already');
+  expect(() => moved.defer(() => undefined)).toThrow(ReferenceError);
 });
 
 test('a request goes through the proxy only with NODE_USE_ENV_PROXY', async () => {

@@ -1,8 +1,9 @@
 // Values of secrets in an age-encrypted file that is kept apart from the swarm: no API of a swarm returns them.
-import { armor, Decrypter, Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
+import type { Decrypter } from 'age-encryption';
 import { z } from 'zod';
 import { finding } from '../../../../support/errors.ts';
 import { parseLoosely } from '../../../../support/parse-loosely.ts';
+import { loadAge } from '../../../../support/libraries.cjs';
 
 /** The bytes of each secret by its full name. */
 export type SecretValues = ReadonlyMap<string, Uint8Array>;
@@ -20,15 +21,15 @@ export async function createAgeIdentity(): Promise<{
   readonly identity: string;
   readonly recipient: string;
 }> {
-  const identity = await generateIdentity();
-  return { identity, recipient: await identityToRecipient(identity) };
+  const identity = await loadAge().generateIdentity();
+  return { identity, recipient: await loadAge().identityToRecipient(identity) };
 }
 
 const Contents = z.record(z.string(), z.base64());
 
 /** Encrypts the values for one recipient (`age1…`), as a JSON object with a base64 value for each name. */
 export async function sealSecrets(values: SecretValues, recipient: string): Promise<Uint8Array> {
-  const encrypter = new Encrypter();
+  const encrypter = new (loadAge().Encrypter)();
   encrypter.addRecipient(recipient);
   const contents = [...values].map(([name, value]) => [name, Buffer.from(value).toString('base64')]);
   return encrypter.encrypt(JSON.stringify(Object.fromEntries(contents), null, 2));
@@ -51,7 +52,7 @@ export async function unsealSecrets({ sealed, identity }: SealedSecrets): Promis
 }
 
 function createDecrypter(identity: string): Decrypter {
-  const decrypter = new Decrypter();
+  const decrypter = new (loadAge().Decrypter)();
   try {
     const keys = identity.split('\n').filter((line) => line.trim() && !line.startsWith('#'));
     if (keys.length === 0) throw new Error();
@@ -69,7 +70,7 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
   try {
     const text = Buffer.from(sealed).toString('latin1');
     return await decrypter.decrypt(
-      text.trimStart().startsWith('-----BEGIN AGE') ? armor.decode(text) : sealed,
+      text.trimStart().startsWith('-----BEGIN AGE') ? loadAge().armor.decode(text) : sealed,
       'text',
     );
   } catch (error) {

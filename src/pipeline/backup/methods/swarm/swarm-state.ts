@@ -1,5 +1,4 @@
 // Backs swarm state up and restores it with the code of `swarm-drill swarm backup` and `swarm restore`.
-import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { Readable } from 'node:stream';
 import { buffer, json } from 'node:stream/consumers';
 import type { ArtifactReader, Limit, Method } from '../../../../model/method.ts';
@@ -17,6 +16,7 @@ import { nameNodes, type Topology } from '../../../../lab/swarm/name-nodes.ts';
 import { Site } from '../../../../lab/swarm/site.ts';
 import { Swarm } from '../../../../lab/swarm/swarm.ts';
 import { defineMethod } from '../define.ts';
+import { loadAge } from '../../../../support/libraries.cjs';
 
 /** The file, as `swarm-drill swarm backup` writes it. */
 const FILE = 'swarm.age';
@@ -88,7 +88,7 @@ export function swarmState({ raftSnapshot = true, keepUnlockKey = true }: SwarmS
     async backup(swarm, artifact) {
       const node = await swarm.manager();
       const manager = siteManager(swarm.site, node);
-      const identity = await generateX25519Identity();
+      const identity = await loadAge().generateX25519Identity();
       const unlockKey = (await node.engine.swarm.unlockKey()) || undefined;
       const target = memoryTarget(FILE);
       // A node of a drill is thrown away: no later command has to set the interval back.
@@ -96,7 +96,7 @@ export function swarmState({ raftSnapshot = true, keepUnlockKey = true }: SwarmS
         await step('take a raft snapshot', () => takeRaftSnapshot(manager, async () => {}));
       const { manifest } = await backup(manager, {
         target,
-        sealWith: { recipients: [await identityToRecipient(identity)] },
+        sealWith: { recipients: [await loadAge().identityToRecipient(identity)] },
         unlockKey,
         tool: 'swarm-drill (drill)',
       });

@@ -1,5 +1,4 @@
 // Whether the vault's disk can be read without the keys. Both halves are tried, not asserted: seeded text is searched for, and a wrong key is used.
-import { generateIdentity } from 'age-encryption';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../../../lab/engine/process.ts';
@@ -9,6 +8,7 @@ import { notChecked, observed } from '../../../../model/observation.ts';
 import { DrillError } from '../../../../support/errors.ts';
 import type { Vault } from '../../../../lab/vault/vault.ts';
 import { DECLARED_UNENCRYPTED, describeSearch, DOES_NOT_PROVE, found } from './wording.ts';
+import { loadAge } from '../../../../support/libraries.cjs';
 
 const SEARCH = readFileSync(join(import.meta.dirname, 'search.sh'), 'utf8');
 
@@ -74,7 +74,7 @@ async function isWrongKeyRefused(vault: Vault): Promise<boolean> {
   ]);
   const [artifact] = listed.trim().split('\n');
   if (!artifact) throw new DrillError('vault: no artifact to try a wrong key on', { code: 'empty-vault' });
-  await vault.host.writeFile('/run/keys/wrong', await generateIdentity());
+  await vault.host.writeFile('/run/keys/wrong', await loadAge().generateIdentity());
   const decrypting = await vault.host.runInGateway([
     'bash',
     '-o',

@@ -1,0 +1,24 @@
+// Imports a drill in TypeScript with jiti, which keeps every line number.
+import { join } from 'node:path';
+import { createJiti } from 'jiti';
+import * as index from '../../index.ts';
+import '../../support/backports/newer-globals.ts';
+import { isClone, PACKAGE } from '../../support/project.ts';
+import * as workload from '../../workload.ts';
+
+let lastImport: Promise<unknown> = Promise.resolve();
+
+/** Returns the exports of the file. Files are imported one at a time: jiti would otherwise run a module twice that two of them import. */
+export function importTypeScript(file: string): Promise<unknown> {
+  const jiti = createJiti(file, {
+    // The library of the running program, also if the project has none or another one installed.
+    virtualModules: { 'swarm-drill': index, 'swarm-drill/workload': workload },
+    // A user's drill may contain passwords, so only the built-in ones are cached.
+    fsCache: isClone && file.startsWith(`${PACKAGE}/`) && join(PACKAGE, 'node_modules/.cache/jiti'),
+    // As in Node.js, a default import is the default export and nothing else.
+    interopDefault: false,
+  });
+  const imported = lastImport.then(() => jiti.import(file));
+  lastImport = imported.catch(() => undefined);
+  return imported;
+}
