@@ -4,7 +4,7 @@
 export const GUARDED_LIBRARIES = {
   testcontainers: ['src/lab/swarm/node/container.ts', 'bench/**'],
   dockerode: ['src/lab/engine/**', 'test/**'],
-  execa: ['src/support/program/command.ts', 'test/**'],
+  execa: ['src/support/program/command.ts', 'bench/**', 'test/**'],
   '@clack/prompts': ['src/terminal/ask.ts'],
   'markdown-it': ['src/pipeline/restore/runbook/**'],
   mustache: ['src/pipeline/report/html.ts', 'src/records/nights/ci/init.ts'],

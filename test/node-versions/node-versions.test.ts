@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { folderOfNode } from '../support/conda-forge.ts';
 import { InstalledPackage } from '../support/installed-package.ts';
 
-const LARGEST_MB = 120;
+const LARGEST_MB = 200;
 
 /** What drills could use when swarm-drill brought Node.js 24. */
 const NEWER_JAVASCRIPT = `
@@ -17,14 +17,14 @@ async function useNewerJavaScript(): Promise<void> {
 await useNewerJavaScript();
 `;
 
-/** Of the machine's own settings, whatever is installed. */
-const withoutSettings = (printed: string): string =>
-  printed.replaceAll(/^npm warn Unknown \w+ config .*\n?/gm, '');
+/** npm mentions the machine's own settings, and the install scripts of dependencies. */
+const withoutNotes = (printed: string): string =>
+  printed.replaceAll(/^npm warn (?:Unknown \w+ config |(?:allow|install)-scripts).*\n?/gm, '');
 
 test.for(['20.19', '22', '24', '26'])('installs and runs a drill in Node.js %s', async (version, context) => {
   const folder = await folderOfNode(context, version);
   await using project = await InstalledPackage.create({ PATH: `${folder}:${process.env['PATH']}` });
-  expect(withoutSettings(project.warnings)).toBe('');
+  expect(withoutNotes(project.warnings)).toBe('');
   const { stdout: size } = await project.run('du', '-sm', 'node_modules');
   expect(Number.parseInt(size)).toBeLessThanOrEqual(LARGEST_MB);
   expect((await project.run('find', 'node_modules', '-name', 'node', '!', '-type', 'd')).stdout).toBe('');

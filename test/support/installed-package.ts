@@ -26,17 +26,17 @@ export class InstalledPackage implements AsyncDisposable {
     const project = new InstalledPackage(home, env);
     // What `npm init` writes; the drills are modules nevertheless.
     await writeFile(join(home, 'package.json'), '{ "name": "shop", "type": "commonjs" }');
-    await project.#install(await project.#pack());
+    await project.install(await project.#pack());
     await cp(join(ROOT, 'test/fixtures/project'), home, { recursive: true });
     return project;
   }
 
   /** Returns a project with nothing but the package. @param source `git` installs the last commit, not the working tree */
-  static async inEmptyDirectory(source: 'tarball' | 'git'): Promise<InstalledPackage> {
-    const project = new InstalledPackage(await mkdtemp(join(tmpdir(), 'swarm drill ')), {});
+  static async inEmptyDirectory(source: 'tarball' | 'git', env = {}): Promise<InstalledPackage> {
+    const project = new InstalledPackage(await mkdtemp(join(tmpdir(), 'swarm drill ')), env);
     const address = source === 'git' ? `git+${pathToFileURL(ROOT).href}` : await project.#pack();
     // Without a prefix, npm would use any parent directory that has node_modules.
-    await project.#install('--save-dev', '--prefix', '.', address);
+    await project.install('--save-dev', '--prefix', '.', address);
     return project;
   }
 
@@ -48,7 +48,7 @@ export class InstalledPackage implements AsyncDisposable {
     return `./${stdout.split('\n').at(-1)}`;
   }
 
-  async #install(...args: string[]): Promise<void> {
+  async install(...args: string[]): Promise<void> {
     const options = ['--no-audit', '--no-fund', '--prefer-offline'];
     const { stderr } = await execa('npm', ['install', ...options, ...args], {
       cwd: this.home,

@@ -20,9 +20,14 @@ export interface Watched extends AsyncDisposable {
 
 export const VERDICT = /(?:after you saved|; this took [\d.]+ s)\n/;
 
-export async function watchDrill(drill: string, cwd = ROOT): Promise<Watched> {
+/** @param command Node.js and the program */
+export async function watchDrill(
+  drill: string,
+  cwd = ROOT,
+  [node, main]: readonly [string, string] = [process.execPath, MAIN],
+): Promise<Watched> {
   const reports = await mkdtemp(join(tmpdir(), 'swarm-drill-watched-'));
-  const program = spawn(process.execPath, [MAIN, 'watch', drill, '--reports', reports], { cwd });
+  const program = spawn(node, [main, 'watch', drill, '--reports', reports], { cwd });
   let output = '';
   let read = 0;
   for (const stream of [program.stdout, program.stderr])

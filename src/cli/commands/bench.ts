@@ -7,7 +7,7 @@ export const benchSubcommand = new Command('bench')
   .description('measure how fast swarm-drill is on this machine')
   .argument(
     '[part...]',
-    'what to measure: swarm, drill, manifest, restore, stored, jobs, first-run, contents (default: all these), watch, copies, commits, example, growth, parts or production-manifest',
+    'what to measure: swarm, drill, manifest, restore, stored, jobs, first-run, contents (default: all these), watch, copies, commands, commits, example, growth, parts or production-manifest',
   )
   .action(async (parts: string[]) => {
     await import(join(PACKAGE, 'test/support/typescript/register.mjs'));
