@@ -141,12 +141,10 @@ const LAYERS = {
   ),
   // It returns today's types, wherever they are defined.
   [STORED]: { may: BELOW_STORED, types: ALL },
-  loader: { may: [] },
-  build: { may: ['support', 'loader'] },
   [API]: { may: ALL },
   terminal: { may: ALL },
-  runner: { may: [...ALL, API, 'terminal', 'loader', 'build'] },
-  cli: { may: [...ALL, API, 'terminal', 'loader', 'build', 'runner'] },
+  runner: { may: [...ALL, API, 'terminal'] },
+  cli: { may: [...ALL, API, 'terminal', 'runner'] },
   // Both import the package by its name, `swarm-drill` and `swarm-drill/workload`, as another project would.
   '../fixtures': { may: [] },
   '../drills': { may: ['../fixtures'] },
