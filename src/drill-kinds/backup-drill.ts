@@ -14,7 +14,10 @@ import { declareStoredDrill } from './stored-backup/stored-drill.ts';
 
 export { readOf } from './stored-backup/stored-drill.ts';
 
-/** The fields of a `<name>.drill.yml`. With `backup`, `seed` and `disaster` may be functions, `recover` replaces the recovery, and `verify` adds checks. */
+/**
+ * The fields of a `<name>.drill.yml`. With `backup`, `seed` and `disaster` may be functions, `recover`
+ * replaces the recovery, and `verify` adds checks.
+ */
 export type BackupDrillDefinition<A = NamedAftermath> = Omit<
   BackupDrillInput,
   'seed' | 'disaster' | 'nodes'
@@ -28,7 +31,8 @@ export type BackupDrillDefinition<A = NamedAftermath> = Omit<
   };
 
 /**
- * Declares a drill of a stored backup, or of the job in `backup`, in `drills/<name>.drill.ts`. Each failure in `disaster` is a drill.
+ * Declares a drill of a stored backup, or of the job in `backup`, in `drills/<name>.drill.ts`. Each failure
+ * in `disaster` is a drill.
  * @returns the first of them
  * @throws DrillError `usage` for a field that is wrong, or a name that no compose file has
  */
@@ -82,7 +86,10 @@ export const backupDrill = <A = NamedAftermath>({
 export const loadDrillFile = async (file: string): Promise<Drill> =>
   declareBackupDrill(file, await readFields(file));
 
-/** Returns the tags of `drills/<name>.drill.yml`, also if a file that it names is missing here. @throws as `loadDrillFile` for its fields */
+/**
+ * Returns the tags of `drills/<name>.drill.yml`, also if a file that it names is missing here.
+ * @throws as `loadDrillFile` for its fields
+ */
 export const readTags = async (file: string): Promise<readonly Tag[]> => {
   const written = await readFields(file);
   return written.disaster === undefined

@@ -1,4 +1,4 @@
-// A backup that exists already, for drills in TypeScript: production's data comes back into their swarm after any failure.
+// `storedBackup()`: lets a TypeScript drill restore production's existing backup into its swarm, after any failure.
 import { dirname } from 'node:path';
 import type { z } from 'zod';
 import { callingFile } from '../../drill/drill.ts';
@@ -28,17 +28,20 @@ export interface DumpOptions {
   readonly database?: string;
 }
 
-/** What production's own backup job has stored. Nothing in the store is changed. */
+/** What production's own backup job has stored. The drill only reads it. */
 export interface StoredBackup {
-  /** Returns a folder, or a tar of one, for a volume. @param path as the store has it; `*` and `?` match within one part of it */
+  /**
+   * Returns a folder, or a tar of one, for a volume.
+   * @param path in the backup; `*` and `?` match within one path segment
+   */
   files(path: string, options?: FilesOptions): UnwrappedPart<Volume>;
   /** Returns the newest match, for the Postgres, MariaDB or MySQL server that it is restored into. */
   dump(path: string, options?: DumpOptions): UnwrappedPart<DatabaseTarget>;
 }
 
 /**
- * Names the store with the last backup of production. Each part of it is looked for when it is first restored, and stays the same for the whole
- * drill, also if a newer backup comes meanwhile.
+ * Declares the source of production's last backup. Each part is looked up when it is first restored, and
+ * stays the same for the whole drill, even if a newer backup is made meanwhile.
  * @param source paths start from the calling file
  * @throws DrillError `usage` for a field that is wrong
  */
@@ -53,7 +56,7 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   declareStore({ file, from });
   const base = dirname(file);
   const open = storesOf(base);
-  /** An undated copy is dated by all of its directories. */
+  /** The directories that the drill restores. The age of a backup without a date is judged by all of them together. */
   const restored: { readonly from: StoreSource; readonly path: string }[] = [];
   const known = new Map<string, Promise<StoredTarget[]>>();
   const find = async <T extends StoredKind>(target: T): Promise<StoredTarget<T>> => {

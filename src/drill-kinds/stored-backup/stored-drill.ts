@@ -147,7 +147,10 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
   return declared;
 }
 
-/** The backup lacks the compose files, or the dump of a drill without them. That is a failed drill, not a usage error. */
+/**
+ * The backup lacks the compose files, or the dump of a drill without them. That is a failed drill, not a
+ * usage error.
+ */
 function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
   const isAlone = isDumpAlone(written);
   const plan: LostBackupPlan = {
