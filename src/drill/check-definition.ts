@@ -1,4 +1,5 @@
-// The hash of what a check is. Evidence counts only the faults that a check with the same hash has found.
+// Hashes the definition of a check. Evidence credits a check only with the faults that were detected under
+// the same hash.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHECK_RULES } from '../model/check-kinds.ts';
@@ -8,8 +9,9 @@ import { sha256 } from '../support/sha256.ts';
 import { hasStoredData } from './current-run.ts';
 
 /**
- * Returns the SHA-256 of a check's observing function, of its kind or else its name, and of its rule. A drill's own check has no rule,
- * and what it covers and leaves open counts instead; what its function calls is then named only by the commit of the run.
+ * Returns the SHA-256 of a check's `observe` function, its kind or name, and the source files of its rule. A
+ * user's check has no rule files, so `covers` and `doesNotProve` count instead. Only the commit of the run
+ * identifies the code that such a check calls.
  */
 export function hashDefinition(check: Check): string {
   const { name, kind, required, doesNotProve, covers, aspect, mustDiffer } = check;
@@ -19,14 +21,15 @@ export function hashDefinition(check: Check): string {
   const turned = mustDiffer ? ['must differ'] : [];
   if (Array.isArray(check.ruleFiles))
     return sha256(JSON.stringify([name, required, codeOf(text), hashRule(check.ruleFiles), ...turned]));
-  // The report of a drill with production's data withholds its source, which may have a password.
+  // With production data, the report hides the drill's source because it may contain a password. A plain hash
+  // would confirm a guess.
   const digest = hasStoredData() ? keyedDigest : sha256;
   return digest(JSON.stringify([name, required, doesNotProve, covers, aspect ?? null, text, ...turned]));
 }
 
 const RULES = new Map<unknown, readonly string[]>(Object.entries(CHECK_RULES));
 
-/** Returns undefined for a drill's own check, which may have any `kind`. */
+/** Returns the source files of a built-in check's rule. Undefined for a user's check, whose `kind` may be anything. */
 export const ruleOf = ({ kind, ruleFiles }: Check): readonly string[] | undefined =>
   typeof kind === 'string' ? (ruleFiles ?? RULES.get(kind)) : undefined;
 
@@ -56,7 +59,7 @@ export function hashFiles(paths: readonly string[], compiled: string): string {
   return sha256(files.map((file) => codeOf(readFileSync(join(compiled, file), 'utf8'))).join('\0'));
 }
 
-/** Leaves out what decides nothing: imports, comments on lines of their own, and blanks. */
+/** Strips what does not affect behaviour: imports, comments on their own lines, and whitespace. */
 const codeOf = (text: string): string =>
   text
     .replaceAll(/^import\b[^;]*?from '[^']+';/gm, '')

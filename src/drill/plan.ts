@@ -1,5 +1,6 @@
-// A drill as its author writes it: typed functions in the order in which they run. The runner is responsible for order, clocks,
-// journal and clean-up; the author for what happens. Phases out of order, a typo in `kept`, or the baseline used in `restore` don't compile.
+// The type of a TypeScript drill: one function for each phase. The author decides what happens in them, and
+// the runner handles their order, the clocks, the journal and the clean-up. A typo in `kept`, or the baseline
+// used in `restore`, does not compile.
 import type { Check } from '../model/check.ts';
 import type { Aftermath } from '../model/disaster.ts';
 import type { Fact } from '../model/fact.ts';
@@ -29,7 +30,10 @@ export const SIZES: readonly Size[] = ['small', 'medium', 'large'];
 /** What `seed` returns; a drill adds its own fields. */
 export interface Seeded {
   readonly app: Application;
-  /** Random text that was seeded in plain, in addition to the sentinels: searched for in the vault, where it must not be found. */
+  /**
+   * Random text that was seeded unencrypted, in addition to the sentinels. A check fails if it finds this
+   * text in the vault.
+   */
   readonly canaries?: readonly string[];
 }
 
@@ -46,7 +50,7 @@ export interface Plan<
   S = unknown,
   R extends Restored = Restored,
 > extends Conditions {
-  /** @internal Tells it from the other plans, which always have a kind. */
+  /** @internal Distinguishes it from the other plans, whose `kind` is required. */
   readonly kind?: 'scenario';
   /** What the vault offers in addition to ssh. Default nothing. */
   readonly vault?: Pick<VaultOptions, 'objectStore'> | undefined;
@@ -74,12 +78,15 @@ export interface Plan<
    * sentinel exist already. Default: the inventory only.
    */
   readonly baseline?: ((context: { readonly swarm: Swarm; readonly seeded: W }) => Promise<B>) | undefined;
-  /** Measured by the harness just before the backup, e.g. with `measurePackAndUnpack`: what the methods' speed is compared with. */
+  /**
+   * Measures a reference time just before the backup, e.g. with `measurePackAndUnpack`. The report compares
+   * the methods' speed with it.
+   */
   readonly baselineTiming?:
     ((context: { readonly seeded: W }) => Promise<Fact<typeof TimingFact>>) | undefined;
   /**
-   * Takes the backups. What else it returns by name is a state that it recorded between them, such as `await seeded.contents()`: `verify`
-   * gets it, and `restore` does not.
+   * Takes the backups, and returns them by name. Any other returned value is a recorded state, such as
+   * `await seeded.contents()`. `verify` receives those states, and `restore` does not.
    */
   readonly backup: (context: {
     readonly swarm: Swarm;
@@ -92,7 +99,7 @@ export interface Plan<
     readonly seeded: W;
     readonly write: (count: number) => Promise<void>;
   }) => Promise<void>;
-  /** Destroys something, and returns proof of it. `restore` gets of the swarm only what survives. */
+  /** Destroys something, and returns proof of that. `restore` receives only the survivors, not the old swarm. */
   readonly disaster: (context: { readonly swarm: Swarm }) => Promise<Aftermath<S>>;
   /** Returns checks of what survived, run before the restore. */
   readonly outage?:
@@ -115,7 +122,7 @@ export interface Plan<
   }) => readonly Check[];
 }
 
-/** All that is known of a drill whose file can't be loaded. */
+/** The placeholder for the plan of a drill whose file can't be loaded. */
 export interface UnloadedPlan extends Conditions {
   readonly kind: 'unloaded';
 }
@@ -129,7 +136,7 @@ export interface Drill<P extends AnyPlan = AnyPlan> {
   /** Absolute path of the drill's file. */
   readonly file: string;
   readonly plan: P;
-  /** Why its file can't be loaded: nothing else is known of it then. */
+  /** Set if its file can't be loaded. The plan is then a placeholder. */
   readonly mistake?: Error;
 }
 

@@ -1,4 +1,5 @@
-// A second swarm with the same restored backup, for checks that take the data away, where the first one has to stay: `watch` and `--keep`.
+// Restores the same backup on a second swarm for destructive checks, because `watch` and `--keep` must
+// preserve the first one.
 import { once } from '../support/once.ts';
 import type { Scope } from '../support/scope.ts';
 import { step, withoutFacts } from '../support/trace.ts';
@@ -6,10 +7,13 @@ import type { Site } from '../lab/swarm/site.ts';
 import type { RunContext } from './runtime.ts';
 import { startNodes } from './start-nodes.ts';
 
-/** Returns the name under which the lab has the second swarm of a drill. */
+/** Returns the name of a drill's second swarm in the lab. */
 export const spareOf = (drill: string): string => `${drill}--spare`;
 
-/** Returns a function that restores the same on a second swarm, once. @param scope removes that swarm */
+/**
+ * Returns a function that restores the backup on a second swarm, and caches the result.
+ * @param scope removes that swarm
+ */
 export function openSpare(
   { runtime, options, drill, guard }: RunContext,
   scope: Scope,
@@ -20,7 +24,7 @@ export function openSpare(
   const open = async (found: unknown): Promise<unknown> => {
     if (plan.kind !== 'stored-backup' || !('restore' in plan))
       throw new Error(`drill ${drill.name} has no stored backup for a spare swarm`);
-    // An attempt that failed has left its nodes.
+    // Remove the nodes of a failed attempt.
     await site?.clear();
     if (!site) {
       site = await runtime.openSite(spareOf(drill.name), scope, engineVersion, { isSpare: true });

@@ -14,7 +14,7 @@ type StoredRun = RunContext<BackupPlan | LostBackupPlan>;
 const canRestore = (run: StoredRun): run is RunContext<BackupPlan> => 'restore' in run.drill.plan;
 
 export async function runStoredPhases(run: StoredRun, parts: Parts): Promise<void> {
-  // The site is opened with the swarm, and stays when a watched drill restores again.
+  // This part is empty: the site is opened with the swarm, and reused when a watched drill restores again.
   await parts.reach('lab', run.journal, async () => {});
   await (canRestore(run) ? restoreAndVerify(run, parts) : findBackup(run));
 }
@@ -35,7 +35,7 @@ async function restoreAndVerify(run: RunContext<BackupPlan>, parts: Parts): Prom
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   await recordTopology(run, swarm, 'after');
   await plan.recordFacts?.({ restored });
-  // The checks that follow replace the containers.
+  // Collect the logs now, because the remaining checks replace the containers.
   await noteServiceLogs(swarm);
   const spare = run.spare && (async () => plan.expecting({ restored: await run.spare?.(found) }));
   results.push(...(await runChecks(run, plan.controls({ restored, reports, spare }))));

@@ -22,8 +22,8 @@ export interface StoredBackup {
 export interface BackupSearch<F = unknown> extends Conditions {
   readonly kind: 'stored-backup';
   /**
-   * Finds in the store what will be restored, before any node starts.
-   * @param context.at an older backup than the newest: a day, a moment, or a name in the store
+   * Finds the backup to restore, before any node starts.
+   * @param context.at selects an older backup by a day, a time, or its name in the backup repository
    * @param context.reports as for `controls`
    * @param context.ordinaryRuns the directory of the earlier runs, if this run is kept apart from them
    */
@@ -43,19 +43,25 @@ export type LostBackupPlan = BackupSearch<never>;
 export interface BackupPlan<F = unknown, R = unknown> extends BackupSearch<F> {
   /** Returns the disk space that the restore needs at least. No node starts without it. */
   leastSpace?(context: { readonly found: F }): LeastSpace;
-  /** Prepares the empty swarm, and returns proof that it has nothing of what will be restored. The recovery clock starts after it. */
+  /**
+   * Prepares the empty swarm, and returns proof that none of the data is there yet. The recovery clock starts
+   * afterwards.
+   */
   prepare(context: { readonly swarm: Swarm; readonly found: F }): Promise<readonly ProofRow[]>;
-  /** Restores from the store. Each thing that was read is recorded with `onArtifact`. */
+  /** Restores the backup, and records each artifact that it reads with `onArtifact`. */
   restore(context: {
     readonly swarm: Swarm;
     readonly found: F;
     readonly onArtifact: (artifact: ArtifactFact) => void;
   }): Promise<R>;
-  /** Returns the same, with the expectations of this plan, which have not been asked yet: a watched drill keeps what an earlier plan restored. */
+  /**
+   * Attaches this plan's unevaluated expectations to a restore. A watched drill reuses the restore of an
+   * earlier plan.
+   */
   expecting(context: { readonly restored: R }): R;
-  /** Returns what is not as in the user's own files, one sentence each. */
+  /** Returns how the lab's deployment differs from the user's files, one sentence for each difference. */
   differences(context: { readonly restored: R }): readonly string[];
-  /** Resolves when the restored workload answers, or will not: what it answered is the business of `verify`. */
+  /** Resolves when the restored workload answers, or when it is clear that it won't. `verify` judges the answers. */
   answers(context: {
     readonly restored: R;
     readonly reports?: string | undefined;
@@ -74,9 +80,10 @@ export interface BackupPlan<F = unknown, R = unknown> extends BackupSearch<F> {
   /** Records what the report shows and no check judges. The services have started by then, and still have their data. */
   recordFacts?(context: { readonly restored: R }): Promise<void>;
   /**
-   * Checks that are made last, since they may destroy what was restored.
-   * @param context.reports the directory of all runs, which remembers what earlier backups had; undefined: nothing is kept
-   * @param context.spare returns the same on another swarm, which they may destroy in its place
+   * Returns the checks that run last, because they may destroy the restored data.
+   * @param context.reports the directory of all runs, with the history of earlier backups; undefined: no
+   * history is kept
+   * @param context.spare restores the backup on a second swarm, which they may destroy instead
    */
   controls(context: {
     readonly restored: R;

@@ -48,10 +48,10 @@ export interface RunRequest
 }
 
 /**
- * A run from its plan, which is recorded before anything starts, to its last message.
- * @param more observers that the caller adds
+ * Performs a whole run, from recording its plan to the last notification.
+ * @param more additional observers
  * @returns the exit code
- * @throws what kept the run from starting; later errors are reported here
+ * @throws an error that kept the run from starting; later errors are reported here
  */
 export async function runDrills(
   selection: Selection,
@@ -80,7 +80,7 @@ export async function runDrills(
     if (plan.formerly !== undefined) await inheritMemories(dirname(run.directory), name, plan.formerly);
   const ending = { run, drills, observers: [...prepared.observe(run), ...more], print };
   for (const observer of ending.observers) await observer.begins?.();
-  // While the lab opens, one processor is free.
+  // List the backups' contents while the lab opens, because a core is idle then.
   const ofProject = drills.filter(({ name }) => !run.dumps?.[name] && !run.images);
   const accounting = once(() => inBackground(() => accountFor(ofProject, run.directory)));
   const inLabs = { ...request, checking, onReady: () => void accounting() };
@@ -108,7 +108,10 @@ interface LabRequest extends Pick<RunRequest, 'jobs' | 'drillLimit'> {
   readonly onEnd?: (drill: Drill) => void;
 }
 
-/** A run need not wait for its turn if each of its drills has a mistake. Else this never ends. */
+/**
+ * Rejects if every drill has a mistake, so that such a run does not wait for its turn first. Otherwise it
+ * never settles.
+ */
 async function noneStarts(drills: readonly Drill[], checking: TypeCheck | undefined): Promise<never> {
   try {
     await checking?.passed;
@@ -133,7 +136,8 @@ export async function runInLabs(
   interruption: Interruption,
 ): Promise<void> {
   const print = (text: string): void => view.print(text);
-  // It inherits the cache of the stores, so it can start only when one was opened.
+  // The process inherits the repository cache, so it can start this early only if loading a drill has already
+  // created that cache.
   using early = selected.some(({ plan }) => plan.hasFilesInBackup)
     ? startAhead({ isForStored: true })
     : undefined;

@@ -1,4 +1,4 @@
-// Finds the lines of a stack that a person wrote: those of a drill or its workload, not of this program, a library or Node.js.
+// Finds the stack frames of the user's code: a drill or its workload, as opposed to swarm-drill, libraries and Node.js.
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DrillError, reasonOf } from '../../support/errors.ts';
@@ -25,12 +25,13 @@ export const isOwnCode = (line: Line): boolean =>
 /** Returns e.g. `drills/shop.drill.ts:12`. */
 export const placeOf = ({ path, line }: Line): string => `${relative(process.cwd(), path)}:${line}`;
 
-/** Errors of this program that a drill's own call makes: a name that no stack has, a command that fails. */
+/** The errors that a call in a drill can cause directly, such as an unknown service name or a failed command. */
 const OF_CALLS = new Set(['usage', 'command-failed', 'no-task']);
 
 /**
- * Returns the reason of an error, behind the line of the drill that it comes from. Other errors of this program name what they are about.
- * @param file the drill's, if it is known: a module that it imports may be further in
+ * Returns the reason of an error, prefixed with the line of the drill that caused it. Other errors of
+ * swarm-drill name their subject themselves.
+ * @param file the drill file, if known; it is preferred to the modules that it imports
  */
 export function reasonWithPlace(error: unknown, file?: string): string {
   const reason = reasonOf(error);

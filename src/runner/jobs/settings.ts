@@ -15,22 +15,25 @@ export interface RunSettings extends Pick<
 > {
   /** Names the run in its evidence: 16 hexadecimal digits. */
   readonly runId: string;
-  /** The first half of it: part of every object's label and name. */
+  /** The first half of `runId`. It is part of every Docker object's label and name. */
   readonly id: string;
   /** The run's report directory, absolute. */
   readonly directory: string;
-  /** As named with --engine; none: the one that is found. */
+  /** From `--engine`. Default: the engine is detected. */
   readonly engines?: readonly string[] | undefined;
   /** Set in an upgrade rehearsal. */
   readonly images?: OtherImages | undefined;
-  /** By the name of its drill, the arguments that name a dump on the command line. */
+  /** The command-line arguments for each dump that was given there, by the name of its drill. */
   readonly dumps?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 type RequestedSettings = Partial<Omit<RunSettings, 'id' | 'runId' | 'directory'>> & {
   /** Where to write reports. */
   readonly reports: string;
-  /** Whether other machines have runs in the same ledger, which may start in the same second. */
+  /**
+   * Whether other machines write to the same ledger. Their runs may start in the same second, so the
+   * directory gets a suffix.
+   */
   readonly isShared?: boolean;
 };
 
@@ -99,11 +102,12 @@ export async function createRunDirectory(reports: string, suffix = ''): Promise<
   }
 }
 
-/** Returns what a drill of this run is run with, in whichever process. */
+/** Returns the options of one drill of this run. */
 export const drillOptions = (run: RunSettings, drill: string, alias = drill): RunOptions => ({
   ...run,
   dir: join(run.directory, drill),
-  // Another dump with the same name may be of another database, and a rehearsal changes no history.
+  // No history is kept for a dump on the command line, because its name does not identify a database. A
+  // rehearsal must not change the history.
   reports: (run.dumps?.[drill] ?? run.images) ? undefined : dirname(run.directory),
   isGivenDump: run.dumps?.[drill] !== undefined,
   rerunCommand: formatRerunCommand(alias, run),

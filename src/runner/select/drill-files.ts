@@ -27,7 +27,7 @@ export async function selectDrills(names: readonly string[]): Promise<Drill[]> {
  * @throws DrillError `usage` for an unknown name
  */
 export async function findDrills(names: readonly string[]): Promise<Drill[]> {
-  // From other directories the clone's own drills are reached by their names: nobody means all of them there.
+  // Outside the clone, its built-in drills must be named. Nobody who runs the command there means all of them.
   if (names.length === 0 && PROJECT === PACKAGE && relative(PACKAGE, process.cwd()).startsWith('..'))
     throw noDrills(process.cwd());
   const files = listDrillFiles(PROJECT).sort((a, b) => a.name.localeCompare(b.name));
@@ -68,7 +68,7 @@ export function requireStartable(drills: readonly Startable[]): void {
   const mistakes = drills.flatMap(({ mistake }) => mistake ?? []);
   const [first, ...others] = mistakes;
   if (!first || mistakes.length < drills.length) return;
-  // Many name their file, with a line.
+  // Many reasons already name the drill's file and line.
   const reasons = drills.map(({ name, mistake }) => {
     const reason = reasonOf(mistake);
     const isNamed = reason.includes(`${name}.drill.`) || reason.startsWith(`drill ${name}:`);
@@ -84,7 +84,7 @@ export function requireStartable(drills: readonly Startable[]): void {
   });
 }
 
-/** Returns a drill that only has a mistake if the file can't be loaded. */
+/** Loads the drills of a file. If that fails, it returns a placeholder drill with the error as its `mistake`. */
 export async function tryToLoad(file: DrillFile): Promise<Drill[]> {
   try {
     return await loadDrills(file);
@@ -102,7 +102,11 @@ export async function tryToLoad(file: DrillFile): Promise<Drill[]> {
   }
 }
 
-/** The job of a pull request has no secrets, which a nightly drill may name. @returns undefined if nobody can know them */
+/**
+ * Reads only the tags. A pull request's job lacks the secrets to load a nightly drill, but must still be able
+ * to skip it.
+ * @returns undefined if they can't be read
+ */
 async function readTagsOf({ file }: DrillFile): Promise<readonly Tag[] | undefined> {
   if (/\.ts$/i.test(file)) return undefined;
   const { readTags } = loadYamlDrills();
@@ -127,7 +131,7 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
   try {
     await importDrill(file);
   } catch (cause) {
-    // No change of the file would correct what is wrong with the machine.
+    // Usage errors have their own hint, and editing the file would not fix a failure of the machine.
     if (cause instanceof DrillError && (cause.blame === 'usage' || cause.blame === 'lab')) throw cause;
     throw new DrillError(
       `${relative(process.cwd(), file)} can't be loaded: ${cause instanceof ReferenceError ? 'JavaScript error: ' : ''}${reasonOf(cause)}`,
@@ -150,7 +154,10 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
   return drills;
 }
 
-/** A drill of a stored backup is declared when its compose files are read: it is what its module exports. */
+/**
+ * Also awaits the default export, because a drill of a stored backup is declared only after its compose files
+ * are read.
+ */
 async function importDrill(file: string): Promise<void> {
   if (!/\.ts$/i.test(file)) {
     const { requireFinished, loadDrillFile } = loadYamlDrills();
@@ -165,7 +172,10 @@ async function importDrill(file: string): Promise<void> {
   await declared;
 }
 
-/** Drills are known by name, also in the directory of a run: of two with one name, only one would run. */
+/**
+ * Reports a duplicate name as a mistake. Drills and their report directories are identified by name, so only
+ * one would run.
+ */
 function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
   // A drill in YAML is declared each time that it is read.
   const other = same.find((one) => one !== drill && (one.file !== drill?.file || one.file.endsWith('.ts')));

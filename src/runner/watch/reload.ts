@@ -1,4 +1,4 @@
-// Loads a drill anew after each change.
+// Reloads a drill after each change.
 import { declaredDrills } from '../../drill/drill.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import type { Drill } from '../../drill/plan.ts';
