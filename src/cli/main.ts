@@ -2,6 +2,7 @@
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
 import { GROUPS, LISTINGS } from './listings.ts';
+import { loadInit, loadValidate } from './load-commands.ts';
 import { takeKeyVariable } from '../records/evidence/key-variable.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
 import { hideExperimentalWarnings } from '../support/quiet-node.ts';
@@ -13,8 +14,8 @@ const COMMANDS: Commands = {
   doctor: async () => (await import('./commands/doctor.ts')).doctorSubcommand,
   clean: async () => (await import('./commands/clean.ts')).cleanSubcommand,
   open: async () => (await import('./commands/open.ts')).openSubcommand,
-  init: async () => (await import('./commands/init.ts')).initSubcommand,
-  validate: async () => (await import('./commands/validate.ts')).validateSubcommand,
+  init: async () => loadInit().initSubcommand,
+  validate: async () => loadValidate().validateSubcommand,
   restore: async () => (await import('./commands/restore.ts')).restoreSubcommand,
   manifest: async () => (await import('./commands/manifest.ts')).manifestSubcommand,
   accept: async () => (await import('./commands/accept.ts')).acceptSubcommand,

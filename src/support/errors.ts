@@ -129,6 +129,9 @@ export const wordsOf = (error: unknown): string =>
 export function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
   if (!(error instanceof Error)) return String(error);
+  // `using` throws a SuppressedError, which may have no message, if disposing fails after another error.
+  if ('suppressed' in error && 'error' in error)
+    return [error.suppressed, error.error].map(reasonOf).join('; ');
   // The reason of a failed or missing command is complete: its cause repeats the command and everything that it printed.
   const { code } = error as Partial<DrillError>;
   const isOfCommand = code === 'command-failed' || code === 'command-missing';

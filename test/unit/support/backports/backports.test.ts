@@ -5,6 +5,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { AsyncDisposableStack, iterate } from '../../../../src/support/backports/backports.ts';
+import { reasonOf } from '../../../../src/support/errors.ts';
 import { WITH_SOURCES } from '../../../support/program.ts';
 
 test('items are made only when they are asked for, and anew for each reader', () => {
@@ -29,6 +30,12 @@ test('a stack that was moved disposes nothing, and the new one disposes once', a
   await Promise.all([moved.disposeAsync(), moved.disposeAsync()]);
   expect(undone).toEqual(['second', 'first']);
   expect(() => moved.defer(() => undefined)).toThrow(ReferenceError);
+});
+
+test('the reason of a stack whose undos fail names each of them, in the order in which they ran', async () => {
+  const stack = new AsyncDisposableStack();
+  for (const name of ['network', 'volume']) stack.defer(() => Promise.reject(new Error(`${name} is in use`)));
+  expect(await stack.disposeAsync().catch(reasonOf)).toBe('volume is in use; network is in use');
 });
 
 test('a request goes through the proxy only with NODE_USE_ENV_PROXY', async () => {

@@ -1,4 +1,6 @@
-// core-js-pure has no types.
+// core-js has no types.
+
+declare module 'core-js/modules/*';
 
 declare module 'core-js-pure/es/async-disposable-stack/index.js' {
   export default AsyncDisposableStack;
