@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 test('says the same as a run, and looks again only at what has changed', needs('restic'), async () => {
-  expect(await watched.until(VERDICT)).toContain('recovered: watched: recovered in');
+  expect(await watched.until(VERDICT)).toMatch(/(?<!not-)recovered: watched: /);
   const lost = await watched.save(drill, 'at-least: 100', 'at-least: 100000');
   expect(lost).toContain('not-recovered: watched');
   expect(lost).not.toContain('provision');

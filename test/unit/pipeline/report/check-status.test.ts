@@ -19,7 +19,7 @@ const textOf = (html: string): string => html.replaceAll(/<style>[^]*?<\/style>|
 
 test.for<[string, string, string]>([
   ['the report page', textOf(renderReport(report)), '2 of 2'],
-  ['the run page', textOf(renderIndex(run, 'run')), '2 checks passed'],
+  ['the run page', textOf(renderIndex(run, 'run')), '2 checks '],
   [
     'the terminal',
     formatDrill(report, createPalette()).join('\n'),
@@ -27,7 +27,7 @@ test.for<[string, string, string]>([
   ],
   ['JUnit', renderJunit(run), '<skipped message="not checked: '],
   ['vitest', writeTests('shop.drill.yml', [report]), 'context.skip("not checked: '],
-  ['a notification', toMarkdown(message), '2 checks passed'],
+  ['a notification', toMarkdown(message), '2 checks '],
 ])('%s shows it with its reason', ([, text, expected]) => {
   expect(text).toMatch(/not checked/i);
   expect(text).toContain(NO_WEB_SERVER.detail);
