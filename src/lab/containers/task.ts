@@ -113,11 +113,13 @@ const killAndSeeIfEnded = (task: ServiceTask, mark: string): Promise<boolean> =>
     return hasEnded(task);
   });
 
-/** Kills every process with the mark in its environment: the engine has no call to end a program that was started in a container. */
+/** Kills every process with `$0` in its environment. With -F, BusyBox's grep would stop at the first null byte. */
+export const KILL_MARKED = 'grep -ls "$0" /proc/[0-9]*/environ | cut -d / -f 3 | xargs -r kill';
+
+/** The engine has no call to end a program that was started in a container. */
 async function killMarked({ node }: ServiceTask, mark: string): Promise<void> {
-  const script = 'grep -lsF "$0" /proc/[0-9]*/environ | cut -d / -f 3 | xargs -r kill';
   // Best effort: a process may end first, and a cleanup failure must not mask the result.
-  await node.exec(['sh', '-c', script, mark]).catch(() => undefined);
+  await node.exec(['sh', '-c', KILL_MARKED, mark]).catch(() => undefined);
 }
 
 /** The engine notices the end of a container a moment after the end of the programs in it. */

@@ -1,5 +1,6 @@
 // Deletes what is in the directories of a node, such as the sources of bind mounts.
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import { completedOutput } from '../../lab/engine/process.ts';
 import type { Node } from '../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Aftermath } from '../../model/disaster.ts';
@@ -24,7 +25,7 @@ export const emptyDirectories = (
     witnesses: paths.map((path) => ({
       what: `${path} on ${node.name}`,
       id: path,
-      look: async () => ({ state: describe(await node.exec(['sh', '-c', LOOK, path])) }),
+      look: async () => ({ state: describe(await look(node, path)) }),
     })),
     async cause() {
       const { containers } = node.engine;
@@ -33,6 +34,13 @@ export const emptyDirectories = (
       await node.exec(['sh', '-euc', DELETE, 'sh', ...paths]);
     },
   });
+
+/** BusyBox's `stat` knows no time of creation, so this runs in the tools image. */
+async function look(node: Node, path: string): Promise<string> {
+  const argv = ['sh', '-c', LOOK, '/data'];
+  const running = await node.startTool({ argv, volumes: { [path]: '/data:ro' } });
+  return completedOutput(running, { argv, where: node.name });
+}
 
 function describe(printed: string): string {
   const [checksum, bytes] = printed.trim().split(' ');
