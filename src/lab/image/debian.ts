@@ -55,7 +55,7 @@ async function inTurn(work: () => Promise<void>): Promise<void> {
 const runBuilder: Run = (file, args, options) =>
   runProgram(file, args, {
     ...options,
-    hint: 'swarm-drill could not build an image from Debian packages. Check that `apt-get update` works on this machine. Or use --engine to select a Docker engine that can pull images from a registry instead.',
+    hint: 'swarm-drill could not build an image from Debian packages. Check that `apt-get update` works on this machine, and that it runs Debian 12 or Ubuntu 24.04, or newer: older releases lack the keys of the packages. Or use --engine to select a Docker engine that can pull images from a registry instead.',
   });
 
 async function build({ debian }: ImageRecipe, path: string): Promise<void> {
