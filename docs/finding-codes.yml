@@ -487,7 +487,7 @@ dump-load-warning:
 dump-loaded-into-other-version:
   - params:
       image: postgres:17
-    text: the dump states no version, so the drill used postgres:17
+    text: the start of the dump states no version, so the drill used postgres:17
     advice: To test production's version, pass its image with --image, or set `image` in the restore target
   - params:
       image: mysql:5.5
@@ -506,6 +506,12 @@ dump-loaded-into-unused-database:
       loadedInto: postgres
     text: "db: the dump was loaded into the database postgres, but during the drill the application created similar tables in the database shop, so it seems to use shop instead"
     advice: "If the dump was made from shop, add `database: shop` to the restore target db, so that the dump is loaded into that database. Otherwise, make the backup job dump shop. If shop needs no backup, accept this as expected"
+dump-locales-created:
+  - params:
+      locales:
+        - de_DE.UTF-8
+    text: "the dump names locales that the image lacks, so the drill generated them: de_DE.UTF-8"
+    advice: Install these locales on the server before a real restore
 dump-lost-emoji:
   - params:
       table: shop.posts
@@ -529,6 +535,11 @@ dump-needs-force-option:
       client: mariadb
       error: "ERROR 1396 (HY000) at line 12: Operation CREATE USER failed for 'root'@'localhost'"
     text: "mariadb stops before the end of the dump unless you pass --force: ERROR 1396 (HY000) at line 12: Operation CREATE USER failed for 'root'@'localhost'"
+dump-needs-other-server:
+  - params:
+      image: postgres:17
+      error: 'invalid LC_COLLATE locale name: "German_Germany.1252"'
+    text: 'the server of postgres:17 cannot load the dump: invalid LC_COLLATE locale name: "German_Germany.1252"'
 dump-newer-than-image:
   - params:
       image: postgres:15-alpine

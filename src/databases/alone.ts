@@ -17,13 +17,11 @@ export interface Alone {
   /** Returns the image with the version that the dump states; undefined if it states none. */
   imageFor(start: DumpStart): string | undefined;
   /** For a dump that states no version. */
-  readonly usualImage: string;
-  /** The same, if it depends on the dump. */
-  usualImageFor?(start: DumpStart): string;
-  /** Versions that have no image, each with the nearest release that has one. */
+  usualImage(start: DumpStart): string;
+  /** Versions that have no image, each with the nearest release that has one. That may name groups, as in `$1`. */
   readonly unpublished?: readonly (readonly [image: RegExp, nearest: string])[];
   /** Returns the fields of the service in a compose file, without `image`. It publishes no port, and so needs no password. */
-  service?(start: DumpStart): Readonly<Record<string, unknown>>;
+  service?(start: DumpStart, image: string): Readonly<Record<string, unknown>>;
   /** Returns the restore target for a dump at this path. */
   entry(path: string): Readonly<Record<string, string>>;
   /** The files by which a directory is known as a dump. Those that state the version come first. */
@@ -33,9 +31,18 @@ export interface Alone {
 }
 
 export interface Lacking {
-  readonly extensions: readonly string[];
+  /** The extensions that the image lacks, or else the server's error. */
+  readonly cause: { readonly extensions: readonly string[] } | { readonly error: string };
   readonly advice: string;
 }
+
+export const HOW_TO_PASS = 'pass it with --image, or set `image` in the restore target.';
+
+/** Returns `findLacking` for first errors that match. */
+export const lackingIf =
+  (pattern: RegExp) =>
+  ([error = '']: readonly string[]): Lacking | undefined =>
+    pattern.test(error) ? { cause: { error }, advice: `Use production's image: ${HOW_TO_PASS}` } : undefined;
 
 /** Label of a server that the drill has chosen although it may differ from production's: the image that the dump needs, or `unknown`. */
 export const IN_PLACE_OF = 'swarm-drill.in-place-of';
@@ -48,7 +55,9 @@ interface ChosenImage {
 /** Returns the fields of a service with the nearest image that exists. */
 export function chooseImage(alone: Alone, start: DumpStart): ChosenImage {
   const stated = alone.imageFor(start);
-  const [, image = stated ?? alone.usualImageFor?.(start) ?? alone.usualImage] =
-    alone.unpublished?.find(([pattern]) => pattern.test(stated ?? '')) ?? [];
+  const image = (alone.unpublished ?? []).reduce(
+    (name, [pattern, nearest]) => name.replace(pattern, nearest),
+    stated ?? alone.usualImage(start),
+  );
   return { image, ...(image !== stated && { deploy: { labels: { [IN_PLACE_OF]: stated ?? 'unknown' } } }) };
 }

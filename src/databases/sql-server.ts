@@ -89,8 +89,8 @@ export interface ServerRef extends ServiceRef {
 }
 
 export interface LoadingServer extends ServerRef {
-  /** Whether to create, without login, the roles that the dump names and the server lacks. Default false. */
-  readonly createsRoles?: boolean;
+  /** Whether the server is the drill's own. It then gets the roles and locales that the dump names. Default false. */
+  readonly isAlone?: boolean;
 }
 
 export interface NamedService extends ServiceRef {

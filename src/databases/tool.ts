@@ -5,6 +5,8 @@ import type { Described, Variables } from './described.ts';
 export interface Tool {
   /** For messages: `mongorestore`. */
   readonly name: string;
+  /** Matches its error if the server refused something, which another version might accept. */
+  readonly refusal?: RegExp;
   /**
    * `running`: in the container of the service. `stopped`: before the service starts, in containers with its volumes and no network.
    * `set-up`: the same, after a first start in which the image has written its configuration.

@@ -92,6 +92,8 @@ export interface NamedImage {
   readonly isOptional?: boolean;
   /** Whether no substitute may take its place, even if no registry answers. Default false. */
   readonly isExact?: boolean;
+  /** Whether it is the server of a dump alone. Production does not need that image, so its lack is no finding. Default false. */
+  readonly isForDump?: boolean;
 }
 
 /** An image that is pulled, or built from Debian packages if no registry is available. */

@@ -1,6 +1,7 @@
 // `init --from` on a directory with dumps of several servers, and their drills with the images that the dumps ask for.
-import { appendFile, cp, readdir } from 'node:fs/promises';
+import { appendFile, cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import { makeBackups } from '../stores/support/production.ts';
 import { backupsOfStores } from '../stores/support/project.ts';
@@ -26,6 +27,7 @@ const WHOLE = {
   'directory-dump': /^postgres:18$/,
   'mongo-dump': /^mongo:8\.\d+$/,
   'mongo-folder-dump': /^mongo:8\.\d+$/,
+  'atlas-dump': /^mongo:8\.0$/,
   'redis-dump': /^redis:8\.\d+$/,
   'appendonlydir-dump': /^redis:8\.\d+$/,
   'mysql-dump': /^mysql:9\.\d+$/,
@@ -46,6 +48,9 @@ beforeAll(async () => {
     await cp(join(stores, path), join(dumps, path.replace(/.*\//, '')), { recursive: true });
   for (const name of ['redis.rdb', 'mongo.archive.gz', 'custom.dump'])
     await project.write(`dumps/cut-${name}`, await truncated(join(dumps, name)));
+  const archive = gunzipSync(await readFile(join(dumps, 'mongo.archive.gz'))).toString('latin1');
+  const ofAtlas = archive.replace(/(?<=server_version\0.{4}8\.)\d/s, '1');
+  await project.write('dumps/atlas.archive', Buffer.from(ofAtlas, 'latin1'));
   await project.write('dumps/README.txt', 'These are the dumps.');
   await writeImageArchive(
     [IMAGES.postgres, ...[IMAGES.mongo, IMAGES.redis, IMAGES.mysql].map(withMinors)],
@@ -66,6 +71,12 @@ test.for(Object.entries(WHOLE))('%s is recovered by the server that wrote it', a
   const report = await project.report(drill).catch(() => expect.fail(output));
   expect(outcome(report)).toMatch(/^recovered: .*no application was tested/);
   expect(report.title.replace('restore of a dump into ', '')).toMatch(image);
+});
+
+test('the report says that a version of MongoDB has no image', async () => {
+  expect(JSON.stringify(await project.report('atlas-dump'))).toContain(
+    'the image mongo:8.1 was never published, so the drill used mongo:8.0',
+  );
 });
 
 test.for(['redis', 'mongo', 'custom'])('a truncated %s dump is not recovered', async (name) => {

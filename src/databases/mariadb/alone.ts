@@ -1,5 +1,5 @@
 // The server that a dump of MariaDB or MySQL needs.
-import type { Alone } from '../alone.ts';
+import { type Alone, lackingIf } from '../alone.ts';
 import { dumpedServerOf } from './dumped-server.ts';
 
 const SIGNS = [
@@ -18,6 +18,9 @@ const OPTIONS = [
   '--loose-restrict-fk-on-non-standard-key=0',
 ];
 
+/** An unknown character set, parser, collation, storage engine, time zone or plugin. */
+const NOT_INSTALLED = /\bERROR (?:1115|1128|1273|1286|1298|1524) /;
+
 function aloneOf(kind: 'mariadb' | 'mysql', usualImage: string): Alone {
   return {
     wrote: (start) => start.kind === 'sql' && dumpedServerOf(start.text).kind === kind,
@@ -26,7 +29,7 @@ function aloneOf(kind: 'mariadb' | 'mysql', usualImage: string): Alone {
       const [version] = /^\d+\.\d+/.exec(dumpedServerOf(text).version ?? '') ?? [];
       return version && `${kind}:${version}`;
     },
-    usualImage,
+    usualImage: () => usualImage,
     unpublished: [[new RegExp(String.raw`^${kind}:(?:[34]\.\d+|5\.[0-4])$`), `${kind}:5.5`]],
     // Triggers and routines may name their database. MariaDB's image reads these variables, too.
     service: ({ text }) => ({
@@ -37,6 +40,7 @@ function aloneOf(kind: 'mariadb' | 'mysql', usualImage: string): Alone {
       },
     }),
     entry: (path) => ({ [kind]: path }),
+    findLacking: lackingIf(NOT_INSTALLED),
   };
 }
 

@@ -69,8 +69,8 @@ export const MARIADB_SERVER: SqlServer = {
   openRows: async (service) => [await openMariadbRows(service)],
   openData: openMariadbData,
   listAccounts,
-  load: ({ database, createsRoles = false, ...service }, dump) =>
-    loadMariadbDump(service, dump, { createsRoles, ...(database !== undefined && { database }) }),
+  load: ({ database, isAlone = false, ...service }, dump) =>
+    loadMariadbDump(service, dump, { createsRoles: isAlone, ...(database !== undefined && { database }) }),
 
   notCompared: "statistics, the history of system-versioned tables, and the image's own accounts",
   ownTable: {

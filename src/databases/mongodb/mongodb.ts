@@ -112,6 +112,8 @@ const MONGORESTORE: Tool = {
     await copy();
     await run({ command: OF_FOLDER + RESTORE, env: { DATABASE: into ?? posix.basename(path) } });
   },
+  // Each error of the server has the name of its code in front.
+  refusal: /\([A-Z][a-z]+[A-Z]\w+\) |\(Location\d+\) /,
 };
 
 /** Dokploy calls such an archive `.sql.gz`. */
@@ -147,12 +149,10 @@ export const MONGODB = {
       const [, version] = /(?:server_version\0.{4}|"ServerVersion":\s*")(\d+\.\d+)/s.exec(text) ?? [];
       return version && `mongo:${version}`;
     },
-    usualImage: 'mongo:8.0',
+    usualImage: () => 'mongo:8.0',
     // Only Atlas runs these releases.
     unpublished: [
-      [/^mongo:5\.[1-3]$/, 'mongo:5.0'],
-      [/^mongo:6\.[1-3]$/, 'mongo:6.0'],
-      [/^mongo:7\.[1-3]$/, 'mongo:7.0'],
+      [/^mongo:([5-7])\.[1-3]$/, 'mongo:$1.0'],
       [/^mongo:8\.1$/, 'mongo:8.0'],
     ],
     service: () => ({ environment: { MONGO_INITDB_DATABASE: 'test' } }),

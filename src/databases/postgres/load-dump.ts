@@ -10,10 +10,12 @@ import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
 import { SELECT_WRITTEN } from './dump-contents.ts';
 import { Loading } from './load/loading.ts';
+import { NamedLocales } from './load/named-locales.ts';
+import { found } from './load/wording.ts';
 import { NamedRoles } from './load/named-roles.ts';
 import { findServer, type PostgresService, HOW_TO_LET_IN, type PostgresServer } from './server.ts';
 import { askOwn, cannotAsk, unasked, COUNT_YOURSELF } from '../../support/own-question.ts';
-import { notCounted, type Loaded } from '../dumps.ts';
+import { notCounted, type Loaded, withWarning } from '../dumps.ts';
 
 /** How a dump is loaded. */
 export interface LoadOptions {
@@ -23,6 +25,8 @@ export interface LoadOptions {
   readonly createDatabase?: boolean;
   /** Whether to create, without login, the roles that the dump names and the server lacks. Default false. */
   readonly createsRoles?: boolean;
+  /** Whether to generate the locales that the dump names and the image lacks. Default false. */
+  readonly createsLocales?: boolean;
 }
 
 /**
@@ -34,12 +38,17 @@ export interface LoadOptions {
 export async function loadPostgresDump(
   service: PostgresService,
   dump: Readable,
-  { roles, createDatabase = false, createsRoles = false }: LoadOptions = {},
+  { roles, createDatabase = false, createsRoles = false, createsLocales = false }: LoadOptions = {},
 ): Promise<Loaded> {
   const server = await findServer(service);
   const opened = await openDump(dump);
   const named = createsRoles ? new NamedRoles(server) : undefined;
-  const loading = new Loading(server, named && { beforeStatement: (line) => named.provideFor(line) });
+  const locales = createsLocales ? new NamedLocales(server) : undefined;
+  const beforeStatement = async (line: string): Promise<void> => {
+    await named?.provideFor(line);
+    await locales?.provideFor(line);
+  };
+  const loading = new Loading(server, named || locales ? { beforeStatement } : {});
   if (createDatabase)
     await loading.run(
       server.maintenance,
@@ -77,7 +86,7 @@ export async function loadPostgresDump(
       node: server.task.node.name,
       hint: 'Check the dump command of the backup job: it may dump a different database than the application uses.',
     });
-  return {
+  const loaded = {
     tables: rows.length,
     rows: rows.reduce((sum, one) => sum + one, 0),
     /** Names of another database than the service's own have it in front. */
@@ -90,6 +99,9 @@ export async function loadPostgresDump(
       [ofRoles?.roles, script.roles].includes('without passwords') &&
       ![ofRoles?.roles, script.roles].includes('with passwords'),
   };
+  return locales?.created[0]
+    ? withWarning(loaded, found('dump-locales-created', { locales: locales.created }))
+    : loaded;
 }
 
 /** A dump of all databases signs in anew, with the password that it may have changed. */

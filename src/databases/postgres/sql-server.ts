@@ -87,7 +87,7 @@ const signIn = ({ database, ...service }: ServerRef): Promise<PostgresService> =
   withImageAccount(service, database);
 
 async function load(
-  { database: named, createsRoles = false, ...service }: LoadingServer,
+  { database: named, isAlone = false, ...service }: LoadingServer,
   dump: Readable,
   roles: Readable | undefined,
 ): Promise<Loaded> {
@@ -95,7 +95,8 @@ async function load(
   const database = named ?? created.database;
   return loadPostgresDump({ ...created, database }, dump, {
     ...(roles && { roles }),
-    createsRoles,
+    createsRoles: isAlone,
+    createsLocales: isAlone,
     createDatabase: database !== created.database,
   });
 }

@@ -37,7 +37,7 @@ export const SQLITE = {
       /^(?!--)[^'\n]{0,200}\bAUTOINCREMENT\b/im,
     ],
     imageFor: () => IMAGE,
-    usualImage: IMAGE,
+    usualImage: () => IMAGE,
     service: () => ({ command: ['sleep', 'infinity'] }),
     entry: (path) => ({ sqlite: path, at: '/data/db.sqlite' }),
   },

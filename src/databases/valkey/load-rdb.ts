@@ -124,6 +124,8 @@ async function loadFiles(
 const REASON =
   /Can't handle RDB format version \d+|no matching module type '[^']+'|Unexpected EOF reading RDB file|Unexpected end of file reading the append only file|Bad file format reading the append only file|The AOF file \S+ doesn't exist|.*\b(?:checksum|CRC)\b.*/;
 
+export const NEEDS_OTHER_SERVER = /RDB format version|no matching module type/;
+
 /** A server has come as far as its files, and has refused them. */
 const READS_DATA = /error loading the DB|RDB file|RDB-|append only file|AOF (?:file|manifest)|Out Of Memory/i;
 
@@ -137,6 +139,7 @@ function explain({ name, node }: ServiceVolume, cause: unknown): unknown {
   const reason = logged === undefined ? cause.message : harmlessOfDatabase(logged);
   return finding(`Valkey or Redis cannot load the data file in the volume "${name}": ${reason}`, {
     code: cause.code,
+    refused: NEEDS_OTHER_SERVER.test(reason),
     node: node.name,
     hint: 'Use an image for the service that is at least as new as the server that wrote the file. If the file is damaged, restore an older backup.',
   });

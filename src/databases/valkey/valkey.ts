@@ -1,10 +1,10 @@
 // Redis and Valkey: what tells their services and their backups, and how their keys are counted.
 import type { ServiceVolume } from '../../lab/containers/volume.ts';
 import { iterate } from '../../support/backports/collections.ts';
-import type { Alone } from '../alone.ts';
+import { type Alone, lackingIf } from '../alone.ts';
 import { type DumpFromStore, type Dumps, type Loaded, textField } from '../dumps.ts';
 import { called, type FindBackups, foldersWith } from '../find-backups.ts';
-import { fileNamesIn, loadAof, loadRdb, modulesIn } from './load-rdb.ts';
+import { fileNamesIn, loadAof, NEEDS_OTHER_SERVER, loadRdb, modulesIn } from './load-rdb.ts';
 import type { Count, Database } from '../database.ts';
 import { readKeys } from './read-keys.ts';
 import { save } from './save.ts';
@@ -93,13 +93,14 @@ const aloneOf = (name: 'valkey' | 'redis', usualImage: string): Alone => ({
     const [, redis] = /redis-ver.(\d+\.\d+)/s.exec(text.slice(0, 256)) ?? [];
     return valkey === undefined ? redis && `redis:${redis}` : `valkey/valkey:${valkey}`;
   },
-  usualImage,
+  usualImage: () => usualImage,
   // Hosted services state such versions.
   unpublished: [
     [/^redis:6\.3$/, 'redis:6.2'],
     [/^redis:7\.1$/, 'redis:7.2'],
   ],
   entry: (path) => ({ [name]: path }),
+  findLacking: lackingIf(NEEDS_OTHER_SERVER),
   inDirectory: [/^[^/]+\.base\.rdb$/, /^[^/]+\.aof\.manifest$/],
 });
 

@@ -63,11 +63,11 @@ async function planServer(
   if (ofImage !== undefined && !('load' in fields) && familyOf(ofImage) !== familyOf(database.kind))
     throw usage(
       `${dump.path} is a dump of ${database.name}, but the image ${image} runs ${ofImage}`,
-      `Name an image of ${database.name}, such as ${database.alone.usualImage}.`,
+      `Name an image of ${database.name}, such as ${database.alone.usualImage(dump)}.`,
     );
   const defaults = database.alone.entry(pattern);
   return {
-    service: { ...chosen, ...database.alone.service?.(dump) },
+    service: { ...chosen, ...database.alone.service?.(dump, image) },
     entry: { ...(named === database && defaults), ...fields, from } as RestoreEntry,
   };
 }

@@ -17,12 +17,13 @@ const NO_MANUAL_LINKS = `cd "$1/usr/share" && mkdir -p postgresql-common
   chroot "$1" dpkg-divert --quiet --no-rename --divert $place/original --add $place/maintscripts-functions
   echo ". $place/original; _link_manpages() { :; }" >postgresql-common/maintscripts-functions`;
 
-/** Dumps of the official image name this locale. The package with all others is not installed. */
+/** As in the official image, one locale is compiled, and `localedef` has the sources of all others. */
 const LOCALE_OF_IMAGE = `chroot "$1" sh -ec '
   cd "$(mktemp -d)"
   apt-get download locales/$(. /etc/os-release && echo "$VERSION_CODENAME")
   dpkg-deb --extract locales_*.deb .
-  I18NPATH=$PWD/usr/share/i18n localedef --no-archive --inputfile en_US --charmap UTF-8 en_US.utf8
+  cp -r usr/share/i18n /usr/share/
+  localedef --no-archive --inputfile en_US --charmap UTF-8 en_US.utf8
   rm -r "$PWD"'`;
 
 /** PostgreSQL 17. */

@@ -15,8 +15,10 @@ export function requireImages(
   { missingImages = [] }: Pick<LabFacts, 'missingImages'>,
   images: readonly (ImageRecipe | NamedImage)[],
 ): void {
-  const names = new Set(images.flatMap((image) => ('name' in image ? [image.name] : [])));
-  const missing = missingImages.filter(({ name }) => names.has(name));
+  const named = new Map(images.flatMap((image) => ('name' in image ? [[image.name, image] as const] : [])));
+  const missing = missingImages
+    .filter(({ name }) => named.has(name))
+    .map((one) => (named.get(one.name)?.isForDump ? withoutFinding(one) : one));
   if (missing.length === 0) return;
   const decides = BLAMES.find((blame) => missing.some((one) => one.blame === blame)) ?? 'lab';
   const toFixFirst = decides === 'usage' ? missing.filter(({ blame }) => blame === decides) : missing;
@@ -25,6 +27,17 @@ export function requireImages(
     blame: decides,
     hint: toFixFirst.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET,
   });
+}
+
+/** An official image has a tag for the newest release of each major version. */
+function withoutFinding({ name, reason, blame, hint = HOW_TO_GET }: MissingImage): MissingImage {
+  const [, ofMajor] = (blame === 'finding' && /^([^/]+:\d+)(?:\.\d+|(?:beta|rc)\d)$/.exec(name)) || [];
+  return {
+    name,
+    reason,
+    blame: blame === 'finding' ? 'lab' : blame,
+    hint: `Pass another image of the server with --image${ofMajor ? `, such as ${ofMajor}` : ''}, or set \`image\` in the restore target. To use this one: ${hint}`,
+  };
 }
 
 export const describeGone = (image: string, reason: string): string =>

@@ -177,7 +177,11 @@ export const imagesOf = (
   const ofServices = servicesOf(stacks).flatMap(imagesOfService);
   const all = [...ofServices, ...[others].flat().map((name) => ({ name }))];
   const different = new Map(all.map((image) => [JSON.stringify(image), image]));
-  return [...different.values()].map((image) => ({ ...image, archives: pathsFrom(base, archives) }));
+  return [...different.values()].map((image) => ({
+    ...image,
+    archives: pathsFrom(base, archives),
+    ...(hasNoApplication(stacks) && { isForDump: true }),
+  }));
 };
 
 function imagesOfService({ image: name, inProject }: ServiceFacts): NamedImage[] {

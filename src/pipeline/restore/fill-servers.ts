@@ -10,7 +10,8 @@ import { listTablesByDatabase, type TablesByDatabase } from '../../databases/lis
 import { dataStoreOf, isCountable, runsSql } from '../../databases/recognise.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { awaitRunning, awaitServers, inRecovery, isNotRunning } from '../deploy/running.ts';
-import type { Session } from '../deploy/session.ts';
+import { hasNoApplication, type Session } from '../deploy/session.ts';
+import { USE_OTHER_IMAGE } from './chosen-server.ts';
 import type { LoadTarget } from '../../project/drill-file/load-target.ts';
 import type { DumpTarget } from '../../project/drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
@@ -160,12 +161,15 @@ export async function startServers(
         `${change.reason}. That is probably why the service failed with this error: ${reasonOf(error)}`,
         USE_COMPOSE,
       );
-    if (!isNotRunning(error) || servers.some((one) => filled.includes(one) || hasRestoredFiles(session, one)))
-      throw error;
+    // Of a dump alone, a server of the same image has already loaded the files.
+    const hasData = (one: ServiceFacts): boolean => filled.includes(one) || hasRestoredFiles(session, one);
+    if (!isNotRunning(error) || (!hasNoApplication(session) && servers.some(hasData))) throw error;
     throw labFailure(`a database server failed to start before any data was loaded: ${reasonOf(error)}`, {
       code: error.code,
       output: error.output,
-      hint: 'The service may need a variable, a directory or a file owner that only production has. To find out, start it from your compose file on a test machine, with empty volumes. If it starts there, run `swarm-drill doctor` on the machine that runs the drill. This error says nothing about the backup.',
+      hint: hasNoApplication(session)
+        ? USE_OTHER_IMAGE
+        : 'The service may need a variable, a directory or a file owner that only production has. To find out, start it from your compose file on a test machine, with empty volumes. If it starts there, run `swarm-drill doctor` on the machine that runs the drill. This error says nothing about the backup.',
     });
   });
 }

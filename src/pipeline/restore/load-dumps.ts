@@ -5,18 +5,18 @@ import { DUMPS, type SqlKind } from '../../databases/all.ts';
 import { type Dump, openDump } from '../../databases/common/dump-format.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
 import type { DumpFromStore, InVolume } from '../../databases/dumps.ts';
-import { databaseOf, isWithoutServer, sqlServerOf } from '../../databases/recognise.ts';
+import { isWithoutServer, sqlServerOf } from '../../databases/recognise.ts';
 import type { Finding } from '../../model/finding.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import type { StoredItem } from '../../sources/store.ts';
-import { DrillError, labFailure, reworded } from '../../support/errors.ts';
+import { DrillError, reworded } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { hereOf, type ServiceFacts } from '../../project/compose/facts.ts';
 import { inUsersWords } from '../../project/compose/names.ts';
 import type { DatabaseFile, DumpTarget } from '../../project/drill-file/targets.ts';
 import { hasNoApplication, type Session } from '../deploy/session.ts';
 import { createDestination } from './files.ts';
-import { inOtherVersion } from './other-version.ts';
+import { blameChosenServer, otherVersionOf } from './chosen-server.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { findLockedOut } from './sign-in.ts';
@@ -40,7 +40,7 @@ export async function loadDump(
   const server = {
     swarm: session.swarm,
     service: service.fullName,
-    createsRoles: hasNoApplication(session),
+    isAlone: hasNoApplication(session),
     ...(databaseName !== undefined && { database: databaseName }),
   };
   await sql.makeRoom?.({ ...server, name: service.name }, () => createsTables(item));
@@ -52,9 +52,7 @@ export async function loadDump(
     createdRoles = [],
     ...asItIs
   } = await judged(session, service, dump, () =>
-    load().catch((error: unknown) =>
-      explainOnlyRows(hasNoApplication(session) ? blamePlainServer(error, service) : error, item),
-    ),
+    load().catch((error: unknown) => explainOnlyRows(error, item)),
   );
   const loaded =
     createdRoles.length === 0
@@ -76,17 +74,6 @@ export const warningsOf = ({ warnings, codedWarnings = [] }: Loaded): Finding[] 
       codedWarnings.find(({ text }) => text === warning) ?? found('dump-load-warning', { warning }),
   );
 
-/** The drill has chosen the image itself, so what that lacks is no fault of the backup. */
-function blamePlainServer(error: unknown, service: ServiceFacts): unknown {
-  if (!(error instanceof DrillError)) return error;
-  const { image } = service;
-  const errors = [error.message, ...(error.output ?? '').split('\n')];
-  const lacking = databaseOf(service)?.alone?.findLacking?.(errors, image);
-  if (!lacking) return error;
-  const doubt = found('dump-needs-extension', { image, extensions: lacking.extensions });
-  return labFailure(doubt.text, { code: doubt.code, hint: lacking.advice, findings: [doubt] });
-}
-
 /** @throws the error, or its cause if the dump creates no table */
 async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never> {
   const lacksTable =
@@ -103,18 +90,21 @@ async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never>
 
 /** Says where another version of the server was asked, and names the service as the compose file does. */
 async function judged(
-  { swarm }: Session,
+  session: Session,
   service: ServiceFacts,
   { head }: Pick<Dump, 'head'>,
   load: () => Promise<Loaded>,
 ): Promise<Loaded> {
-  const { replaced, unproven, explain } = judgeOf(service.image, swarm.lab.images, head);
+  const { replaced, unproven, explain } = judgeOf(service.image, session.swarm.lab.images, head);
   try {
-    const loaded = { ...(await inOtherVersion(service, load)), unproven };
+    const asItIs = { ...(await load()), unproven };
+    const otherVersion = otherVersionOf(service);
+    const loaded = otherVersion ? withWarning(asItIs, otherVersion) : asItIs;
     return replaced === undefined || unproven !== undefined
       ? loaded
       : withWarning(loaded, found('dump-loaded-into-substitute', replaced));
-  } catch (error) {
+  } catch (cause) {
+    const error = hasNoApplication(session) ? blameChosenServer(cause, service) : cause;
     if (!(error instanceof DrillError)) throw error;
     throw reworded(
       explain(error),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { openProject, outcome } from '../../dumps/support/project.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
-import { OF_MAKERS, OLD_SERVERS, WITH_EXTENSIONS } from '../support/makers.ts';
+import { OF_MAKERS, OLD_SERVERS, TIMESCALE, WITH_EXTENSIONS } from '../support/makers.ts';
 import { makeBackups } from '../support/production.ts';
 import { image, scriptOf } from '../support/servers.ts';
 
@@ -13,7 +13,7 @@ const project = await openProject();
 const IMAGES = {
   'photos-dump': 'pgvector/pgvector:pg17',
   'maps-dump': 'postgis/postgis:17-3.5',
-  'meter-dump': 'timescale/timescaledb:latest-pg17',
+  'meter-dump': TIMESCALE,
   dump: 'redis:6.2',
   'chat-dump': 'mongo:4.2',
 };
@@ -28,8 +28,9 @@ beforeAll(async () => {
   const named = (name: string) => OF_MAKERS.find(({ names }) => names.includes(name)) ?? expect.fail(name);
   await writeImageArchive(
     [
-      { ...named('postgres:17'), names: [IMAGES['photos-dump'], IMAGES['maps-dump']] },
-      named(IMAGES['meter-dump']),
+      { ...named('postgres:17'), names: [IMAGES['photos-dump']] },
+      named(IMAGES['maps-dump']),
+      named(TIMESCALE),
       { ...named('redis:6'), names: [IMAGES.dump] },
       image('mongo:4.2', 'mongo', scriptOf('entrypoints/mongo'), { base: OLD_SERVERS, cmd: ['mongod'] }),
     ],

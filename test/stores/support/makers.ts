@@ -14,8 +14,15 @@ export const WITH_EXTENSIONS: ImageRecipe = {
       ...['timescaledb', 'pgvector', 'postgis-3', 'postgis-3-scripts'].map((name) => `postgresql-17-${name}`),
       'busybox',
     ],
+    files: {
+      ...postgresImage.debian.files,
+      'docker-entrypoint-initdb.d/preinstall.sh': scriptOf('entrypoints/preinstall'),
+    },
   },
 };
+
+/** The image with the version of Debian's package. */
+export const TIMESCALE = 'timescale/timescaledb:2.19.3-pg17';
 
 export const OLD_SERVERS: ImageRecipe = {
   role: 'old-stores',
@@ -31,6 +38,7 @@ export const OLD_SERVERS: ImageRecipe = {
 
 const POSTGRES_PATH = `/usr/lib/postgresql/17/bin:${PATH}`;
 const POSTGRES_DATA = ['/var/lib/postgresql/data'];
+const IN_ENGLISH = { POSTGRES_INITDB_ARGS: '--locale=en_US.utf8' };
 
 const started = (name: string, script: string, rest: Partial<StandInImage>): StandInImage =>
   image(name, 'none', scriptOf(`entrypoints/${script}`), rest);
@@ -53,13 +61,19 @@ fi
 exec mongod --auth --bind_ip_all`;
 
 export const OF_MAKERS: readonly StandInImage[] = [
-  { names: ['postgres:17', 'postgis/postgis:17-3.5'], base: WITH_EXTENSIONS, volumes: POSTGRES_DATA },
+  { names: ['postgres:17'], base: WITH_EXTENSIONS, env: IN_ENGLISH, volumes: POSTGRES_DATA },
   {
-    names: ['timescale/timescaledb:latest-pg17'],
+    names: ['postgis/postgis:17-3.5'],
     base: WITH_EXTENSIONS,
-    cmd: ['postgres', '-c', 'shared_preload_libraries=timescaledb'],
+    env: { ...IN_ENGLISH, PREINSTALLED: 'postgis postgis_topology fuzzystrmatch postgis_tiger_geocoder' },
     volumes: POSTGRES_DATA,
   },
+  ...['timescale/timescaledb:latest-pg17', TIMESCALE].map((name) =>
+    postgres(name, 'timescale-postgres', {
+      env: { PREINSTALLED: 'timescaledb', ALSO_IN: 'template1' },
+      volumes: POSTGRES_DATA,
+    }),
+  ),
   postgres('postgres:17-alpine', 'alpine-postgres', { env: { PATH: `/busybox:${POSTGRES_PATH}` } }),
   postgres('immich-app/postgres:17', 'immich-postgres'),
   postgres('supabase/postgres:17', 'supabase-postgres', {

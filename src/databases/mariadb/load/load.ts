@@ -77,7 +77,8 @@ export function requireNone(problems: Problems, loaded: string): void {
   const present = problems.filter((one) => one !== undefined);
   const [first] = present;
   if (first === undefined) return;
-  const { code, node = '', hint = '', message } = first;
   const reasons = new Set(present.flatMap((one) => (one.output || one.message).split('\n')));
-  throw finding(message, { code, node, hint, output: listRefused(loaded, [...reasons]), isOwnOutput: true });
+  const { code, node, hint, refused, message } = first;
+  const output = listRefused(loaded, [...reasons]);
+  throw finding(message, { code, node, hint, refused, output, isOwnOutput: true });
 }

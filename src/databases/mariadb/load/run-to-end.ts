@@ -13,6 +13,7 @@ const OPTIONS = ['--force', '--loose-skip-print-query-on-error', ...LOAD_OPTIONS
 const REPORTS = ['sh', '-c', 'exec "$@" 2>&1 >/dev/null', 'sh'];
 /** A server ends the connection of a statement that is larger than it takes. */
 const LOST = /^ERROR (?:1153|2006|2013) /;
+const ENDS_IN_STATEMENT = /near '' at/;
 
 /**
  * @param database that the client begins in
@@ -46,6 +47,7 @@ export async function runToEnd(
   if (reason === undefined) return { problem: undefined, harmless };
   const problem = finding(`${client}: ${reason} (service ${task.service})`, {
     code: FAILED,
+    refused: !ENDS_IN_STATEMENT.test(reason),
     node: task.node.name,
     output: reasons.join('\n'),
     isOwnOutput: true,

@@ -63,4 +63,4 @@ export async function asSql(
 
 /** Returns the version of the pg_dump that wrote the archive. Each text in its head has its length in front. */
 export const versionIn = (head: Buffer): string | undefined =>
-  [...head.toString('latin1').matchAll(/\0[\x03-\x7f]\0{3}(\d+(?:\.\d+)+)/g)].at(-1)?.[1];
+  [...head.toString('latin1').matchAll(/\0[\x03-\x7f]\0{3}(\d+(?:(?:\.\d+)+|(?:beta|rc)\d))/g)].at(-1)?.[1];

@@ -10,7 +10,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
     'A dump of a single database contains no roles. Add the output of `pg_dumpall --roles-only` to your backup, and set `roles` in the drill file to its path.',
   ],
   [
-    /^extension ".*" is not available|^could not (?:open extension control|access) file|^invalid (?:LC_\w+ )?locale name/,
+    /^extension ".*" is not available|^could not (?:open extension control|access) file|^invalid (?:LC_\w+ )?locale name|^could not create locale|^catalog version mismatch/,
     'The dump needs something that is not installed in the image of the service. Use the same image as the server that was dumped.',
   ],
   [
@@ -33,6 +33,10 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [
     /^(?:function|operator) .* does not exist/,
     'The dump is loaded with an empty search path, so names without a schema are not found. One of your own functions probably contains such a name. In the source database, run `ALTER FUNCTION <your function> SET search_path = public`, and make a new dump.',
+  ],
+  [
+    /^could not resize shared memory segment/,
+    "The server needs more shared memory than Docker's 64 MB. In the compose file, mount a `tmpfs` volume at /dev/shm.",
   ],
   [
     /No space left on device|disk full/i,

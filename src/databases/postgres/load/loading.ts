@@ -9,13 +9,20 @@ import { asSql, versionIn } from './archive.ts';
 import { explainRefusal } from './hints.ts';
 import { Problems } from './problems.ts';
 import { DumpScript, type ScriptOptions } from './script.ts';
-import { runScript } from './session.ts';
+import { ENDS_IN_STATEMENT, runScript } from './session.ts';
+
+/** What the server says of a script that is truncated. */
+const UNFINISHED = /at end of input|unterminated/;
+/** psql ends at a `\connect` to a database that the server refused to create. That refusal is the cause. */
+const NO_DATABASE = /database .* does not exist/;
 
 export class Loading {
   readonly #server: PostgresServer;
   readonly #options: ScriptOptions;
   readonly #problems = new Problems();
-  /** Why a script was not run to its end, and what is wrong with a dump itself. */
+  /** Why a script was not run to its end. */
+  readonly #endedBy: string[] = [];
+  /** What is wrong with a dump itself: no server loads it. */
   readonly #flaws: string[] = [];
   #dumpedVersion: string | undefined;
 
@@ -28,7 +35,7 @@ export class Loading {
   async run(database: string, sql: Readable): Promise<DumpScript> {
     const script = new DumpScript(sql, this.#options);
     const endedBy = await runScript(this.#server, database, script, this.#problems);
-    if (endedBy !== undefined) this.#flaws.push(endedBy);
+    if (endedBy !== undefined) (endedBy === ENDS_IN_STATEMENT ? this.#flaws : this.#endedBy).push(endedBy);
     return script;
   }
 
@@ -36,6 +43,8 @@ export class Loading {
   async load(database: string, dump: Dump): Promise<DumpScript> {
     const { script, failure } = await asSql(this.#server, dump, (sql) => this.run(database, sql));
     this.#dumpedVersion = script.version ?? versionIn(dump.head);
+    // Nothing is known about the part that psql did not read.
+    if (this.#endedBy.length > 0) return script;
     if (failure !== undefined) this.#flaws.push(failure);
     if (!script.isComplete) this.#flaws.push('the dump ends too early: its last lines are missing');
     return script;
@@ -52,13 +61,15 @@ export class Loading {
    * @throws DrillError with the first error of the server, if it did not take everything; all others are its output
    */
   requireAll(loaded: string, code?: string): void {
-    const reasons = [...new Set([...this.#flaws, ...this.#problems.list({ isHarmless: false })])];
+    const first = [...this.#endedBy.filter((one) => !NO_DATABASE.test(one)), ...this.#flaws];
+    const reasons = [...new Set([...first, ...this.#problems.list({ isHarmless: false }), ...this.#endedBy])];
     const [reason] = reasons;
     if (reason === undefined) return;
     const { service, task, version } = this.#server;
     const explained = explainRefusal(reason, this.#dumpedVersion, version);
     throw finding(`service ${service.service}: ${reason}`, {
       code: code ?? explained.code,
+      refused: this.#flaws.length === 0 && !UNFINISHED.test(reason),
       node: task.node.name,
       output: listRefused(loaded, reasons),
       isOwnOutput: true,

@@ -86,11 +86,16 @@ const isExpected = (state: string, text: string, statement: string): boolean =>
   ['42P04', '42P06'].includes(state) ||
   (state === '42710' && /^(?:role|extension|language) /.test(text));
 
+/** Errors that quote only versions and locales. */
+const ABOUT_SERVER =
+  /^(?:catalog version mismatch, expected "[\d.]+" seen "[\d.]+"|(?:could not create locale|invalid (?:LC_\w+ )?locale name:|invalid value for parameter "lc_\w+":) "[\w .@()-]{1,60}"(?:: No such file or directory)?)$/;
+
 /**
  * Returns what may be shown of an error. Those about the text of a value, a syntax error (which may be in one), and those that functions of
  * users raise, quote values even where these look like names.
  */
 export function withoutRows(state: string, text: string): string {
+  if (ABOUT_SERVER.test(text)) return text;
   if (/^(?:P0|38|39)/.test(state)) return `${FUNCTION_FAILED} (${state})`;
   if (/^(?:22021|22P05)/.test(state))
     return harmlessOfDatabase(text.replace(/(?: with byte sequence|:) 0x[0-9a-f x]+/, ''));

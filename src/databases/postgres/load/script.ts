@@ -7,8 +7,8 @@ const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
 const SHOWN_BYTES = 12;
 const OF_INTEREST =
-  /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|CREATE (?:EXTEN|ROLE |POLIC|SCHEM|USER )|\\|--)/;
-const FIRST_OF_INTEREST = new Set(Buffer.from('CIGRAS\\-'));
+  /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|CREATE | {4}|\\|--)/;
+const FIRST_OF_INTEREST = new Set(Buffer.from('CIGRAS\\- '));
 const COPY = /^COPY .* FROM stdin\b.*;\s*$/i;
 /** Forbids commands of psql, which this program needs. Older versions don't know it. */
 const RESTRICT = /^\\(?:un)?restrict\b/;
@@ -23,7 +23,7 @@ const callTimescale = (schema: string, when: 'pre' | 'post'): Buffer =>
 export interface ScriptOptions {
   /** Whether functions find others as in the dumped database. As it is, the dump empties the search path. Default false. */
   readonly hasSearchPath?: boolean;
-  /** Is awaited before psql gets a statement that may name a role. @param line its first, one character for each byte */
+  /** Is awaited before psql gets a line that may name a role or a locale. @param line one character for each byte */
   readonly beforeStatement?: (line: string) => Promise<void>;
 }
 const END_OF_ROWS = /^\\\.\r?\n?$/;

@@ -15,6 +15,8 @@ const VARIABLES = ['ECHO=errors', 'VERBOSITY=verbose', 'SHOW_CONTEXT=never', 'ON
 /** The server logs no statement of this session, as they have rows and passwords. */
 const UNLOGGED = { lc_messages: 'C', log_min_messages: 'panic' };
 
+export const ENDS_IN_STATEMENT = 'the dump ends too early: in the middle of a statement';
+
 /**
  * Runs the script in a database, to its end if the server does not end.
  * @param problems takes what psql reports
@@ -56,5 +58,5 @@ export async function runScript(
   const failure = await ran.then(() => undefined, failureOf);
   if (hasEnded) return undefined;
   // An open quote has taken the mark.
-  return problems.last ?? failure?.message ?? 'the dump ends too early: in the middle of a statement';
+  return problems.last ?? failure?.message ?? ENDS_IN_STATEMENT;
 }

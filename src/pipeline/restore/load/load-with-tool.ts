@@ -2,13 +2,15 @@
 import { PassThrough } from 'node:stream';
 import { DEFAULT_LIMIT } from '../../../drill/rto.ts';
 import { minutes, monotonic, type Seconds, seconds } from '../../../support/clock.ts';
-import { DrillError, usage } from '../../../support/errors.ts';
+import { DrillError, finding, isFinding, usage } from '../../../support/errors.ts';
 import { retryWhile, waitUntil } from '../../../support/poll.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Restoring, Run, Tool } from '../../../databases/tool.ts';
-import { inRecovery } from '../../deploy/running.ts';
-import type { Session } from '../../deploy/session.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { findCrash, inRecovery } from '../../deploy/running.ts';
+import { hasNoApplication, type Session } from '../../deploy/session.ts';
+import { blameChosenServer, otherVersionOf } from '../chosen-server.ts';
 import { isTyped, type LoadTarget } from '../../../project/drill-file/load-target.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { runBeforeStart } from './before-start.ts';
@@ -25,6 +27,8 @@ export interface LoadedByTool {
   /** `mongorestore`. */
   readonly program: string;
   readonly seconds: number;
+  /** Set if the server has another version than the dump. */
+  readonly otherVersion?: Finding;
 }
 
 /** Longest time in which a tool reads nothing, prints nothing and computes nothing. */
@@ -47,7 +51,12 @@ export function toolOf({ by, copy: volume }: LoadTarget): Tool {
 export const awaitSetUp = (session: Session, service: ServiceFacts, limit: Seconds): Promise<unknown> =>
   waitUntil(
     `the server of ${service.name}`,
-    async () => ((await isSetUp(session, service)) ? { done: true } : { notYet: 'it is still initializing' }),
+    async () => {
+      // A server of the user's may be waiting for another service.
+      const crash = hasNoApplication(session) && (await findCrash(session.swarm, [service]));
+      if (crash) return { giveUp: crash.message };
+      return (await isSetUp(session, service)) ? { done: true } : { notYet: 'it is still initializing' };
+    },
     inRecovery(limit),
   );
 
@@ -71,9 +80,15 @@ export async function loadWithTool(
     const restoring = await prepare(session, one, tool, limit);
     const began = monotonic();
     await tool.restore(restoring);
-    return { program: tool.name, seconds: monotonic() - began };
+    const otherVersion = otherVersionOf(target.service);
+    return { program: tool.name, seconds: monotonic() - began, ...(otherVersion && { otherVersion }) };
   } catch (error) {
-    throw error instanceof DrillError ? explainTool(error, target) : error;
+    if (!(error instanceof DrillError)) throw error;
+    const explained = explainTool(error, target);
+    if (!hasNoApplication(session) || !isFinding(explained)) throw explained;
+    const { message, code, hint } = explained;
+    const refused = tool.refusal?.test(error.output ?? '');
+    throw blameChosenServer(finding(message, { code, hint, refused }), target.service);
   }
 }
 

@@ -13,7 +13,7 @@ export const found = defineFindings({
   'dump-loaded-into-substitute': (params: Substitute) =>
     `loading the dump was tested only with ${describeSubstitute(params)}`,
   'dump-loaded-into-other-version': ({ image, stated }: { image: string; stated?: string | undefined }) => ({
-    text: `${stated === undefined ? 'the dump states no version' : `the image ${stated} was never published`}, so the drill used ${image}`,
+    text: `${stated === undefined ? 'the start of the dump states no version' : `the image ${stated} was never published`}, so the drill used ${image}`,
     advice: "To test production's version, pass its image with --image, or set `image` in the restore target",
   }),
   'dump-roles-created': ({ roles }: { roles: readonly string[] }) => ({
@@ -22,6 +22,8 @@ export const found = defineFindings({
   }),
   'dump-needs-extension': ({ image, extensions }: { image: string; extensions: readonly string[] }) =>
     `the dump needs the extension${extensions.length === 1 ? '' : 's'} ${extensions.join(', ')}, which the image ${image} lacks`,
+  'dump-needs-other-server': ({ image, error }: { image: string; error: string }) =>
+    `the server of ${image} cannot load the dump: ${error}`,
   'database-logins-not-tested': ({ error }: { error: string }) => error,
   'dump-load-warning': ({ warning }: { warning: string }) => warning,
 });

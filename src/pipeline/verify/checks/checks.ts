@@ -116,8 +116,8 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
 }
 
 function dumpLoadsWithoutWarning([name, entry]: Named): Check[] {
-  if (entry.kind !== 'dump') return [];
-  const warnings = warningsOf(entry);
+  if (entry.kind === 'files' || (entry.kind === 'load' && !entry.otherVersion)) return [];
+  const warnings = entry.kind === 'dump' ? warningsOf(entry) : [entry.otherVersion ?? []].flat();
   const check = recorded({
     kind: 'dump-without-warning',
     subject: name,

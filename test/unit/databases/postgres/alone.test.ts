@@ -1,4 +1,6 @@
+import { deflateSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { chooseImage } from '../../../../src/databases/alone.ts';
 import { POSTGRES_ALONE } from '../../../../src/databases/postgres/alone.ts';
 
 function imageFor(server: string, client: string, ...extensions: string[]) {
@@ -28,7 +30,7 @@ test('advises to leave out an extension that only the hosted service has', () =>
     'ERROR: could not open extension control file "/usr/share/extension/vector.control"',
   ];
   expect(POSTGRES_ALONE.findLacking?.(errors, 'postgres:14')).toEqual({
-    extensions: ['aws_s3', 'vector'],
+    cause: { extensions: ['aws_s3', 'vector'] },
     advice: expect.stringMatching(/pgvector\/pgvector:pg14.*--exclude-extension=aws_s3/),
   });
 });
@@ -36,4 +38,42 @@ test('advises to leave out an extension that only the hosted service has', () =>
 test('blames no extension if another error came first', () => {
   const errors = ['ERROR: syntax error at end of input', 'ERROR: extension "vector" is not available'];
   expect(POSTGRES_ALONE.findLacking?.(errors, 'postgres:17')).toBeUndefined();
+});
+
+const TIMESCALE = 'CREATE EXTENSION IF NOT EXISTS timescaledb WITH SCHEMA public;\n';
+const METADATA = 'install_timestamp\t2026-01-02\tt\ntimescaledb_version\t2.14.2\tf\n';
+
+test.for([
+  [METADATA, 'timescale/timescaledb:2.14.2-pg16'],
+  [
+    "INSERT INTO metadata VALUES ('timescaledb_version', '2.14.2', false);",
+    'timescale/timescaledb:2.14.2-pg16',
+  ],
+  [
+    `CREATE EXTENSION IF NOT EXISTS timescaledb_toolkit;\n${METADATA}`,
+    'timescale/timescaledb-ha:pg16-ts2.14',
+  ],
+  ['', 'timescale/timescaledb:latest-pg16'],
+])('takes the version of TimescaleDB from %j', ([rows, image]) => {
+  const text = `-- Dumped by pg_dump version 16.4\n${TIMESCALE}${rows}`;
+  const chosen = chooseImage(POSTGRES_ALONE, { kind: 'sql', text });
+  expect(chosen.image).toBe(image);
+  expect('deploy' in chosen, 'is marked as a guess').toBe(rows === '');
+});
+
+test('finds that version in the compressed rows of an archive', () => {
+  const block = (rows: string): string => `\x01\0\x07\0\0\0\0\x40\0\0\0${rows}\0\0\0\0\0`;
+  const rows = block('x\x9cnot zlib') + block(deflateSync(METADATA).toString('latin1'));
+  const text = `PGDMP\0\x04\0\0\x0016.4${TIMESCALE}${rows}`;
+  expect(POSTGRES_ALONE.imageFor({ kind: 'pg-custom', text })).toBe('timescale/timescaledb:2.14.2-pg16');
+});
+
+test.for([
+  ['postgis/postgis:17-3.5', 'CREATE EXTENSION IF NOT EXISTS postgis WITH SCHEMA gis;', true],
+  // Of `pg_dump --schema`: it counts on the extension of the image.
+  ['postgis/postgis:17-3.5', 'CREATE TABLE places (spot public.geometry);', false],
+  ['supabase/postgres:17', 'CREATE EXTENSION IF NOT EXISTS postgis WITH SCHEMA gis;', false],
+] as const)('whether %s skips its scripts for %s: %s', ([image, text, skips]) => {
+  const service = JSON.stringify(POSTGRES_ALONE.service?.({ kind: 'sql', text }, image));
+  expect(service.includes('/docker-entrypoint-initdb.d')).toBe(skips);
 });
