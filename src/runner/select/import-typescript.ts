@@ -5,6 +5,7 @@ import * as index from '../../index.ts';
 import '../../support/backports/newer-globals.cjs';
 import { isClone, PACKAGE } from '../../support/project.ts';
 import * as workload from '../../workload.ts';
+import { BABEL_PLUGINS } from './babel-plugins.ts';
 
 let lastImport: Promise<unknown> = Promise.resolve();
 
@@ -17,6 +18,7 @@ export function importTypeScript(file: string): Promise<unknown> {
     fsCache: isClone && file.startsWith(`${PACKAGE}/`) && join(PACKAGE, 'node_modules/.cache/jiti'),
     // As in Node.js, a default import is the default export and nothing else.
     interopDefault: false,
+    transformOptions: { babel: { plugins: BABEL_PLUGINS } },
   });
   const imported = lastImport.then(() => jiti.import(file));
   lastImport = imported.catch(() => undefined);

@@ -68,6 +68,30 @@ test.each([
   expect(thrown.stack).toContain('/a.ts:6:');
 });
 
+test.each([
+  ['nothing special', '', ''],
+  [
+    'an import below the code',
+    '',
+    `import 'node:os'; export { EOL } from 'node:os'; export * from 'node:path';`,
+  ],
+  ['`using` at the top level', 'await using top = null;', ''],
+])('every statement keeps its line and every export its value, with %s', async (_, first, last) => {
+  const text = `${first} const line = () => Number(/a\\.ts:(\\d+)/.exec(new Error().stack.split('\\n')[2])[1]);
+export const early = line();
+function inner() { return line(); }
+export class Late { at = line(); }
+export function hoisted() { return line(); }
+export default [early, inner(), new Late().at, hoisted(), line()];
+${last}`;
+  expect(await importText(text)).toMatchObject({ early: 2, default: [2, 3, 4, 5, 6] });
+});
+
+test('`using` at the top level disposes when the module has run', async () => {
+  const text = `export const log = [];\nusing a = { [Symbol.dispose]: () => log.push('disposed') };\nlog.push('body');`;
+  expect(await importText(text)).toMatchObject({ log: ['body', 'disposed'] });
+});
+
 test('a syntax error names its file and line', async () => {
   const home = await writeProject({ 'a.drill.ts': `import './b.ts';`, 'b.ts': 'const a = 1;\nconst b = (;' });
   await expect(loadDrills({ name: 'a', file: join(home, 'a.drill.ts') })).rejects.toThrow(
