@@ -59,6 +59,16 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
     'For zip and 7z, give the path of the dump inside the archive, under `restore` in the drill file: `/dumps/shop.zip/shop.sql`. swarm-drill cannot read rar: make the backup job use gzip or zip instead.',
   ],
   [
+    /^(?![^]*[\n\0])(?:.*\r)*--.*\r/,
+    'has only CR as line ends, so its first SQL comment would hide all that follows',
+    "Use the file as its dump program wrote it, or convert it with `tr '\\r' '\\n'`.",
+  ],
+  [
+    /^(?:--|\/\*|PRAGMA |SET )[^\0]*\n[^\0]*\0/,
+    'is SQL with a null byte in it, which dump programs do not write',
+    'The file was damaged or edited after it was written. Check the disk, and make a new backup.',
+  ],
+  [
     /^[^]*\0/,
     'is not in any dump format that swarm-drill knows',
     'Check that the path in the drill file names a database dump, such as a file written by pg_dump or mariadb-dump.',

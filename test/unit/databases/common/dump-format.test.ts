@@ -68,6 +68,8 @@ test.for([
   ],
   ['-----BEGIN PGP MESSAGE-----\n', 'unknown-dump', /is encrypted/],
   ['PK\x03\x04\x14', 'unknown-dump', /is a zip/],
+  ['/*!40101 SET NAMES utf8 */;\r-- rows\rSELECT 1;\r', 'unknown-dump', /has only CR as line ends/],
+  ["-- rows\nSELECT 'a\0';\n", 'unknown-dump', /is SQL with a null byte/],
   ['one\0two', 'unknown-dump', /not in any dump format that swarm-drill knows/],
   [
     'pg_dump: error: connection to server failed: fe_sendauth: no password supplied\n',
