@@ -5,6 +5,7 @@ import type { ServiceRef } from '../lab/containers/task.ts';
 import type { ContainerProcess } from '../lab/engine/start-process.ts';
 import type { Counted } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
+import type { DumpFiles } from './common/dump-files.ts';
 import type { Integrity } from './common/integrity.ts';
 import type { LiveLimits, LiveServer } from './common/live-count.ts';
 import type { DataSource } from './common/reading.ts';
@@ -58,7 +59,11 @@ export interface SqlServer {
     createsTables: () => Promise<boolean>,
   ) => Promise<void>;
   /** @param roles for a database whose dumps have them apart @throws DrillError a finding with the server's own reason */
-  readonly load: (server: LoadingServer, dump: Readable, roles: Readable | undefined) => Promise<Loaded>;
+  readonly load: (
+    server: LoadingServer,
+    dump: Readable | DumpFiles,
+    roles: Readable | undefined,
+  ) => Promise<Loaded>;
 
   /** What `openData` leaves out of the schema. */
   readonly notCompared: string;

@@ -1,5 +1,5 @@
 // What `init` finds in a store: the dump of each database, the folder of each volume, and what to expect of them.
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -118,4 +118,30 @@ test('reads a directory, too, and says what it did not find', async () => {
   expect(drill).toMatch(
     /uploads: .*TODO-path.*# TODO: its path in the backup: .* has no folder of that name/,
   );
+});
+
+const dumpOfTable = (table: string): string =>
+  `--\n-- PostgreSQL database dump\n--\nCREATE TABLE public.${table} (id int);\nCOPY public.${table} (id) FROM stdin;\n${'1\n'.repeat(table.length * 50)}\\.\n`;
+
+test('takes a directory with one dump for each table as the dump, and dumps of several databases as several', async () => {
+  await rm(join(project, 'srv/dumps'), { recursive: true });
+  for (const day of ['2026-12-19', '2026-12-20'])
+    for (const table of ['orders', 'customers'])
+      await write(`srv/tables/${day}/${table}.sql`, dumpOfTable(table));
+  const drill = await init('--from', 'srv');
+  expect(drill).not.toContain('TODO');
+  expect(parse(drill)).toMatchObject({ restore: { db: { postgres: '/tables/*' } } });
+  expect(drill).toContain('select count(*) from customers');
+
+  await write('srv/dumps/crm.sql', dumpOfTable('people'));
+  await write('srv/dumps/wiki.sql', dumpOfTable('pages'));
+  await rm(join(project, 'drills/shop.drill.yml'));
+  await execa(process.execPath, [MAIN, 'init', '--from', 'srv'], { cwd: project, reject: false });
+  const names = await readdir(join(project, 'drills'));
+  const drills = await Promise.all(names.map((name) => readFile(join(project, 'drills', name), 'utf8')));
+  expect(drills.flatMap((text) => /postgres: "?([^\s"]+)/.exec(text)?.[1] ?? []).sort()).toEqual([
+    '/dumps/crm.sql',
+    '/dumps/wiki.sql',
+    '/tables/*',
+  ]);
 });

@@ -64,7 +64,7 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
     "Use the file as its dump program wrote it, or convert it with `tr '\\r' '\\n'`.",
   ],
   [
-    /^(?:--|\/\*|PRAGMA |SET )[^\0]*\n[^\0]*\0/,
+    /^(?:--|\/\*|PRAGMA |SET )[^\n\0]*\n[^\0]*\0/,
     'is SQL with a null byte in it, which dump programs do not write',
     'The file was damaged or edited after it was written. Check the disk, and make a new backup.',
   ],
@@ -123,7 +123,7 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
   if (kind) return { kind, head, stream: from(0) };
   const refused = REFUSED.find(([magic]) => magic.test(start));
   const complaint = COMPLAINT.exec(start)?.[0];
-  if (!refused && complaint === undefined) return { kind: 'sql', head, stream: openText(from, start, name) };
+  if (!refused && complaint === undefined) return { kind: 'sql', ...openText(head, from, name) };
   from(0).destroy();
   if (!refused) throw isMessage(name, complaint ?? '');
   throw finding(`${name}: ${refused[1]}`, { code: 'unknown-dump', hint: refused[2] });
@@ -136,18 +136,18 @@ export const isMessage = (name: string, message: string): DrillError =>
   });
 
 /** Leaves out a byte order mark. Text with one, or with the line ends of Windows, fails at its end if PowerShell has garbled it. */
-function openText(from: (skipped: number) => Readable, start: string, name: string): Readable {
-  const hasMark = start.startsWith(BYTE_ORDER_MARK);
-  const text = from(hasMark ? BYTE_ORDER_MARK.length : 0);
-  if (!hasMark && !start.includes('\r\n')) return text;
+function openText(start: Buffer, from: (skipped: number) => Readable, name: string): Omit<Dump, 'kind'> {
+  const skipped = start.toString('latin1').startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0;
+  const head = start.subarray(skipped);
+  const text = from(skipped);
+  if (skipped === 0 && !head.includes('\r\n')) return { head, stream: text };
   const garbled = (): DrillError =>
     finding(`${name} was piped through PowerShell, which corrupted all non-ASCII characters`, {
       code: 'damaged-dump',
       hint: `${WITHOUT_POWERSHELL} Then make a new backup: the earlier ones are damaged, too.`,
     });
-  return Readable.from(refuseGarbled(text, garbled), { objectMode: false }).once('close', () =>
-    text.destroy(),
-  );
+  const stream = Readable.from(refuseGarbled(text, garbled), { objectMode: false });
+  return { head, stream: stream.once('close', () => text.destroy()) };
 }
 
 /** Returns the error of a decompression as one of the dump; any other, e.g. of the store, as it is. */

@@ -10,6 +10,8 @@ import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
 import { createDefiners, findMissingDefiners } from './load/definers.ts';
 import { loadSql, requireNone } from './load/load.ts';
+import { loadSqlFiles } from './load/load-files.ts';
+import type { DumpFiles } from '../common/dump-files.ts';
 import { warnOfLostCharacters } from './lost-characters.ts';
 import { findServer, LOAD_OPTIONS, query, type MariadbService } from './server.ts';
 import { askOwn, cannotAsk, unasked, COUNT_YOURSELF } from '../../support/own-question.ts';
@@ -54,9 +56,16 @@ export interface LoadOptions {
  * accounts of the server's image keep their passwords.
  * @throws DrillError `empty-dump`, `no-definer`; the first problem of `loadSql`, with all others in its output; as `findServer`
  */
-export async function loadMariadbDump(
+export const loadMariadbDump = (
   service: MariadbService,
   dump: Readable,
+  options?: LoadOptions,
+): Promise<LoadedDump> => loadIntoMariadb(service, dump, options);
+
+/** As `loadMariadbDump`, also for one dump for each table. */
+export async function loadIntoMariadb(
+  service: MariadbService,
+  dump: Readable | DumpFiles,
   { database, createsRoles = false }: LoadOptions = {},
 ): Promise<LoadedDump> {
   const server = await findServer(service);
@@ -71,7 +80,7 @@ export async function loadMariadbDump(
     );
   const { notes, problems, warnings } = await step(
     'tables and rows',
-    () => loadSql(server, dump, preferred),
+    async () => ('files' in dump ? loadSqlFiles(server, dump, preferred) : loadSql(server, dump, preferred)),
     inServiceCommand(
       server.task,
       `${[server.client, ...LOAD_OPTIONS, '--user', server.user, '-p', preferred].join(' ').trimEnd()} <dump.sql`,

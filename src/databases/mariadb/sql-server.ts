@@ -15,7 +15,7 @@ import { checkMariadb } from './check-integrity.ts';
 import { countLiveMariadb } from './count-live.ts';
 import { countedName, countMariadb } from './counted.ts';
 import { openMariadbData } from './data-source.ts';
-import { loadMariadbDump } from './load-dump.ts';
+import { loadIntoMariadb } from './load-dump.ts';
 import { queryMariadb } from './query-value.ts';
 import { openMariadbRows } from './row-source.ts';
 import { clientCommand, findServer, query, SCRIPT_OPTIONS } from './server.ts';
@@ -70,7 +70,7 @@ export const MARIADB_SERVER: SqlServer = {
   openData: openMariadbData,
   listAccounts,
   load: ({ database, isAlone = false, ...service }, dump) =>
-    loadMariadbDump(service, dump, { createsRoles: isAlone, ...(database !== undefined && { database }) }),
+    loadIntoMariadb(service, dump, { createsRoles: isAlone, ...(database !== undefined && { database }) }),
 
   notCompared: "statistics, the history of system-versioned tables, and the image's own accounts",
   ownTable: {

@@ -4,6 +4,7 @@ import type { Counted } from '../../model/contents.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import { quoteIdentifier } from '../../support/sql.ts';
 import { step } from '../../support/trace.ts';
+import type { DumpFiles } from '../common/dump-files.ts';
 import { openDump } from '../common/dump-format.ts';
 import { inServiceCommand } from '../../lab/containers/operator-command.ts';
 import { describeRows } from '../common/table-rows.ts';
@@ -37,11 +38,11 @@ export interface LoadOptions {
  */
 export async function loadPostgresDump(
   service: PostgresService,
-  dump: Readable,
+  dump: Readable | DumpFiles,
   { roles, createDatabase = false, createsRoles = false, createsLocales = false }: LoadOptions = {},
 ): Promise<Loaded> {
   const server = await findServer(service);
-  const opened = await openDump(dump);
+  const opened = 'files' in dump ? dump : await openDump(dump);
   const named = createsRoles ? new NamedRoles(server) : undefined;
   const locales = createsLocales ? new NamedLocales(server) : undefined;
   const beforeStatement = async (line: string): Promise<void> => {
@@ -59,14 +60,19 @@ export async function loadPostgresDump(
     (await step('roles', async () =>
       loading.run(server.maintenance, (await openDump(roles, 'roles')).stream),
     ));
-  const script = await step(
+  const scripts = await step(
     'tables and rows',
-    () => loading.load(service.database, opened),
+    async () =>
+      'files' in opened
+        ? loading.loadFiles(service.database, opened)
+        : [await loading.load(service.database, opened)],
     inServiceCommand(server.task, `psql --username ${service.user} --dbname ${service.database} <dump.sql`),
   );
   const count = async (): Promise<Counted> => {
     // The dump may have created others.
-    const databases = script.connects ? await listDatabases(server) : [service.database];
+    const databases = scripts.some(({ connects }) => connects)
+      ? await listDatabases(server)
+      : [service.database];
     return countDatabases(server, databases, SELECT_WRITTEN);
   };
   const counted = await step('count the rows', () => askOwn('count the rows', count, COUNT_YOURSELF)).catch(
@@ -86,18 +92,17 @@ export async function loadPostgresDump(
       node: server.task.node.name,
       hint: 'Check the dump command of the backup job: it may dump a different database than the application uses.',
     });
+  const passwords = [ofRoles, ...scripts].map((script) => script?.roles);
   const loaded = {
     tables: rows.length,
     rows: rows.reduce((sum, one) => sum + one, 0),
     /** Names of another database than the service's own have it in front. */
     counted,
     ...loading.warned,
-    isKnownComplete: script.showsEnd,
+    isKnownComplete: scripts.every(({ showsEnd }) => showsEnd),
     ...(named && { createdRoles: named.created }),
     /** As after `pg_dumpall --no-role-passwords`. */
-    hasLostPasswords:
-      [ofRoles?.roles, script.roles].includes('without passwords') &&
-      ![ofRoles?.roles, script.roles].includes('with passwords'),
+    hasLostPasswords: passwords.includes('without passwords') && !passwords.includes('with passwords'),
   };
   return locales?.created[0]
     ? withWarning(loaded, found('dump-locales-created', { locales: locales.created }))

@@ -15,6 +15,7 @@ import { countLivePostgres } from './count-live.ts';
 import { countedName, countPostgres } from './counted.ts';
 import { openPostgresData } from './data-source.ts';
 import { checkPostgres } from './integrity/check-integrity.ts';
+import type { DumpFiles } from '../common/dump-files.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
 import { connectPg } from './pg-client.ts';
@@ -88,7 +89,7 @@ const signIn = ({ database, ...service }: ServerRef): Promise<PostgresService> =
 
 async function load(
   { database: named, isAlone = false, ...service }: LoadingServer,
-  dump: Readable,
+  dump: Readable | DumpFiles,
   roles: Readable | undefined,
 ): Promise<Loaded> {
   const created = await withImageAccount(service);

@@ -6,6 +6,7 @@ import type { StoredItem } from '../../sources/store.ts';
 import { formatAge } from '../../support/clock.ts';
 import { finding } from '../../support/errors.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
+import { findTableDumps } from '../../pipeline/locate/table-dumps.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import { describeExternalValues } from '../../pipeline/deploy/externals.ts';
 import { hasNoApplication, type Stacks } from '../../pipeline/deploy/session.ts';
@@ -155,8 +156,12 @@ async function checkCopies(stored: readonly StoredTarget[], request: Needs): Pro
 
 /** Reads the beginning of a dump: a file that has a size may have nothing in it. @throws as `openPackedDump` */
 async function requireDump({ target, item }: StoredTarget): Promise<void> {
+  if (target.kind !== 'dump') return;
+  const tables = target.file ? undefined : await findTableDumps(item);
+  const { damage } = tables?.find((one) => one.damage) ?? {};
+  if (damage) throw damage;
   // All of an archive may come before the dump.
-  if (target.kind !== 'dump' || item.kind !== 'file' || (item.isSlow && item.bytes > SMALL_DUMP)) return;
+  if (tables || item.kind !== 'file' || (item.isSlow && item.bytes > SMALL_DUMP)) return;
   const { stream } = await openPackedDump(await openDecrypted(item), item.path);
   stream.on('error', () => undefined).destroy();
 }

@@ -2,7 +2,10 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { OF_DAMAGED_DUMP, STANDALONE } from '../../databases/all.ts';
+import { OF_DAMAGED_DUMP } from '../../databases/all.ts';
+import { Outline } from '../../databases/common/outline.ts';
+import { isNamedAfterTable, isOfDirectoryFormat } from '../../pipeline/locate/one-database.ts';
+import { findTableDirectories } from '../../pipeline/locate/search/table-directories.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -96,6 +99,7 @@ async function findSeries(from: StoreSource, store: Store): Promise<Series[]> {
     const isNamed = isNamedAsDump(withoutEncryption(pattern));
     try {
       const dump = await identifyDump(await find(pattern), find);
+      if (dump.tables?.some((one) => one.outline.tables.size > 0 && !isNamedAfterTable(one))) continue;
       if (dump.database ?? isNamed) found.push({ pattern, dump });
     } catch (error) {
       if (!(error instanceof DrillError)) throw error;
@@ -103,17 +107,29 @@ async function findSeries(from: StoreSource, store: Store): Promise<Series[]> {
       if (isNamed || isUnreadable) found.push({ pattern, dump: undefined });
     }
   }
-  return found;
+  return joinTableDumps(found, paths);
+}
+
+/** Replaces the series in each directory that has one dump for each table by that directory. */
+function joinTableDumps(series: readonly Series[], paths: readonly string[]): Series[] {
+  const outlined = series.map(({ pattern, dump }) => {
+    const outline = new Outline();
+    outline.take(`${dump?.text ?? ''}\n`);
+    return { path: pattern, outline, family: dump?.database?.dumps?.family, dump };
+  });
+  const directories = findTableDirectories(outlined, paths);
+  return [
+    ...[...directories].map(([pattern, all]) => ({
+      pattern,
+      dump: all.find(({ outline }) => outline.tables.size > 0)?.dump,
+    })),
+    ...series.filter(({ pattern }) => !directories.has(posix.dirname(pattern))),
+  ];
 }
 
 /** Replaces the files of each dump that is a directory by that directory. */
 function withDirectories(paths: readonly string[]): string[] {
-  const patterns = STANDALONE.flatMap(({ alone }) => alone.inDirectory ?? []);
-  const directories = new Set(
-    paths
-      .filter((path) => patterns.some((one) => one.test(posix.basename(path))))
-      .map((path) => posix.dirname(path)),
-  );
+  const directories = new Set(paths.filter(isOfDirectoryFormat).map((path) => posix.dirname(path)));
   const outermost = (path: string): string | undefined =>
     path === '/' ? undefined : (outermost(posix.dirname(path)) ?? (directories.has(path) ? path : undefined));
   return [...new Set(paths.map((path) => outermost(path) ?? path))];

@@ -25,6 +25,7 @@ import { isTyped } from '../../project/drill-file/load-target.ts';
 import { findMountedFile } from './find-mounted-file.ts';
 import { findPart, type FoundPart, type PartMemory } from './find-part.ts';
 import { requireWhole } from './split-dump.ts';
+import { dateByOldestDump, findTableDumps } from './table-dumps.ts';
 import { liveFileOf } from './live-file.ts';
 import { wasEmptyInProduction } from './manifests/empty-mount.ts';
 import { dateByOtherDirectories } from './undated-copy.ts';
@@ -126,7 +127,7 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
   const database =
     target.kind === 'dump' ? (target.databaseName ?? ownDatabaseOf(target.service)) : undefined;
   const store = await options.open(from);
-  const item = await findItem(from, path, {
+  const picked = await findItem(from, path, {
     ...options,
     database,
     isWrittenEachTime,
@@ -135,7 +136,11 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
     mayBeEmpty: async (empty) =>
       target.kind === 'files' && wasEmptyInProduction({ target, item: empty, store }, options.at),
   });
-  if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
+  const hasTableDumps =
+    target.kind === 'dump' && !target.file && (await findTableDumps(picked)) !== undefined;
+  const item = hasTableDumps ? dateByOldestDump(picked) : picked;
+  const isOtherDirectory = item.kind === 'directory' && !hasTableDumps;
+  if (target.kind === 'dump' && isOtherDirectory && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, not a dump`,
       `In the drill file, change the path of this entry to a single dump file. If a tool such as mydumper wrote the directory, replace the entry with \`{ load: ${target.path}, with: <command that loads it> }\`. In that command, write $BACKUP for the directory.`,

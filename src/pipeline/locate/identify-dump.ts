@@ -12,6 +12,7 @@ import type { StoredItem } from '../../sources/store.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { freeName } from '../../support/free-name.ts';
 import { commonFolders } from './search/top-folder.ts';
+import { findTableDumps, leadingDump, type TableDump } from './table-dumps.ts';
 
 interface ReadStart extends DumpStart {
   /** Whether the dump ends there. */
@@ -22,6 +23,8 @@ export interface Identified extends ReadStart {
   readonly path: string;
   /** Undefined for a text that does not say it. */
   readonly database: StandaloneDatabase | undefined;
+  /** Set if it is one dump for each table. */
+  readonly tables?: readonly TableDump[];
 }
 
 /** In bytes. Extensions come before all tables, but after the roles and schemas. */
@@ -31,10 +34,16 @@ type Find = (path: string) => Promise<StoredItem>;
 
 /**
  * @param find looks up a file inside of a directory or tar
- * @throws DrillError as `openPackedDump`; `usage` for a directory or tar that is not one dump
+ * @throws DrillError as `openPackedDump`; `usage` for a directory or tar that is not one database
  */
 export async function identifyDump(item: StoredItem, find: Find): Promise<Identified> {
   const { path } = item;
+  const tables = await findTableDumps(item);
+  if (tables) {
+    const { start, family, damage } = leadingDump(tables);
+    if (damage && family === undefined) throw damage;
+    return { ...start, isWhole: false, path, database: writerOf(start), tables };
+  }
   if (item.kind === 'directory') return identifyDirectory(path, [...item.entries], find, 0);
   const start = await readStart(item);
   if (start.kind !== 'tar') return { ...start, path, database: writerOf(start) };

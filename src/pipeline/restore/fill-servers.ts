@@ -1,4 +1,5 @@
 // Brings back the data of database servers, and counts it, while nothing runs that could write to them.
+import { Readable } from 'node:stream';
 import { minutes, type Seconds } from '../../support/clock.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
@@ -15,7 +16,7 @@ import { USE_OTHER_IMAGE } from './chosen-server.ts';
 import type { LoadTarget } from '../../project/drill-file/load-target.ts';
 import type { DumpTarget } from '../../project/drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
-import { loadDump, openStoredDump } from './load-dumps.ts';
+import { loadDump, openForServer } from './load-dumps.ts';
 import { countWhenReady } from './load/count-service.ts';
 import { awaitSetUp, type LoadedByTool, loadWithTool, toolOf } from './load/load-with-tool.ts';
 import type { Artifacts, RestoredEntry } from './restored-data.ts';
@@ -96,12 +97,15 @@ export async function listLoadedTables(
 
 /** While the servers start, a store derives its key or reads an archive up to the dump. Whoever loads a dump gets its error. */
 function openAhead(dumps: readonly StoredTarget<DumpTarget>[]) {
-  const opening = new Map(dumps.map((one) => [one, openStoredDump(one.item)]));
+  const opening = new Map(dumps.map((one) => [one, openForServer(one.item)]));
   const opened = [...opening.values()].map((dump) => dump.catch(() => undefined));
   return {
     opening,
     [Symbol.dispose]() {
-      for (const one of opened) void one.then((dump) => dump?.stream.on('error', () => undefined).destroy());
+      for (const one of opened)
+        void one.then((dump) => {
+          if (dump?.content instanceof Readable) dump.content.on('error', () => undefined).destroy();
+        });
     },
   };
 }

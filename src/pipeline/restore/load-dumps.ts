@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream';
 import { type Loaded, withWarning } from '../../databases/dumps.ts';
 import { DUMPS, type SqlKind } from '../../databases/all.ts';
+import type { DumpFiles } from '../../databases/common/dump-files.ts';
 import { type Dump, openDump } from '../../databases/common/dump-format.ts';
 import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
 import type { DumpFromStore, InVolume } from '../../databases/dumps.ts';
@@ -19,6 +20,7 @@ import { createDestination } from './files.ts';
 import { blameChosenServer, otherVersionOf } from './chosen-server.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
+import { findTableDumps, leadingDump, openTableDumps } from '../locate/table-dumps.ts';
 import { findLockedOut } from './sign-in.ts';
 import { unpackCommand } from './unpack.ts';
 import { describeUnasked, unasked } from '../../support/own-question.ts';
@@ -28,11 +30,29 @@ import { found } from './wording/dumps.ts';
 export const openStoredDump = async (item: Pick<StoredItem, 'open' | 'decrypt' | 'path'>): Promise<Dump> =>
   openPackedDump(await openDecrypted(item), item.path);
 
+/** What a server loads, and its first bytes. */
+export interface OpenedDump {
+  readonly head: Buffer;
+  readonly content: Readable | DumpFiles;
+}
+
+/** @throws DrillError as `findTableDumps` and `openStoredDump` */
+export async function openForServer(item: StoredItem): Promise<OpenedDump> {
+  const tables = await findTableDumps(item);
+  if (tables)
+    return {
+      head: Buffer.from(leadingDump(tables).start.text, 'latin1'),
+      content: { files: openTableDumps(item, tables) },
+    };
+  const { head, stream } = await openStoredDump(item);
+  return { head, content: stream };
+}
+
 /** @throws DrillError with the server's own reason, then the service as the compose file names it: `role "reporting" does not exist (service db)` */
 export async function loadDump(
   session: Session,
   one: StoredTarget<DumpTarget>,
-  opening?: Promise<Dump>,
+  opening?: Promise<OpenedDump>,
 ): Promise<Loaded> {
   const { target, item, roles } = one;
   const { service, databaseName } = target;
@@ -43,10 +63,10 @@ export async function loadDump(
     isAlone: hasNoApplication(session),
     ...(databaseName !== undefined && { database: databaseName }),
   };
-  await sql.makeRoom?.({ ...server, name: service.name }, () => createsTables(item));
-  const dump = await (opening ?? openStoredDump(item));
+  await sql.makeRoom?.({ ...server, name: service.name }, () => createsAnyTable(item));
+  const dump = await (opening ?? openForServer(item));
   const load = async (): Promise<Loaded> =>
-    sql.load(server, dump.stream, roles && (await openDecrypted(roles)));
+    sql.load(server, dump.content, roles && (await openDecrypted(roles)));
   const {
     hasLostPasswords = false,
     createdRoles = [],
@@ -78,7 +98,7 @@ export const warningsOf = ({ warnings, codedWarnings = [] }: Loaded): Finding[] 
 async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never> {
   const lacksTable =
     error instanceof DrillError && /relation .* does not exist|Table .* doesn't exist/.test(error.message);
-  if (!lacksTable || (await createsTables(item))) throw error;
+  if (!lacksTable || (await createsAnyTable(item))) throw error;
   throw new DrillError(`the dump has only rows, and creates no table: ${error.message}`, {
     code: error.code,
     blame: error.blame,
@@ -112,6 +132,9 @@ async function judged(
     );
   }
 }
+
+const createsAnyTable = async (item: StoredItem): Promise<boolean> =>
+  (await findTableDumps(item))?.some(({ outline }) => FIRST.test(outline.start)) ?? createsTables(item);
 
 const FIRST = /CREATE (?:UNLOGGED )?TABLE|COPY [^\n]{1,10000} FROM stdin/;
 

@@ -41,3 +41,14 @@ export function dumpOfShop({ until = new Date(), reader }: DumpOptions = {}): st
     dumpEnd,
   ].join('');
 }
+
+/** The dump of a table with one row, and a foreign key to the other table. */
+export const dumpOfTable = (table: string, other: string): string => `${dumpHead}
+CREATE TABLE public.${table} (id integer PRIMARY KEY);
+ALTER TABLE public.${table} OWNER TO shop;
+COPY public.${table} (id) FROM stdin;
+1
+\\.
+ALTER TABLE ONLY public.${table}
+    ADD CONSTRAINT other FOREIGN KEY (id) REFERENCES public.${other}(id);
+${dumpEnd}`;

@@ -1,6 +1,7 @@
 // Ordinary layouts of projects, several projects at once, and `--only`.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sqliteWith } from '../../compose/support/projects.ts';
+import { dumpOfTable } from '../../own-backup/support/dump.ts';
 import { needs } from '../../support/needs.ts';
 import { commandsAfter, Hoster, type NewMachine } from '../support/machines.ts';
 import { sql } from '../support/shop.ts';
@@ -67,6 +68,25 @@ describe('a restore', needs('root'), () => {
     );
     await ok(commandsAfter(said, 'old state back'));
     expect(await ok('cat data/films/a data/new')).toBe('film\nnew');
+  });
+
+  test('loads a directory with one dump for each table', async () => {
+    await layOut(machine, {
+      'compose.yml': {
+        services: { db: { ...DB, volumes: ['db:/var/lib/postgresql/data'] } },
+        volumes: { db: {} },
+      },
+      '../backup/tables/boxes.sql': dumpOfTable('boxes', 'rooms'),
+      '../backup/tables/rooms.sql': dumpOfTable('rooms', 'boxes'),
+      'drills/shop.drill.yml': drillWith(
+        { db: { postgres: '/tables' } },
+        { expect: [{ sql: 'select count(*) from rooms', 'at-least': 1 }] },
+      ),
+    });
+    await restored('shop');
+    expect(
+      await sql(machine.root, "select count(*) from pg_constraint, boxes, rooms where contype = 'f'"),
+    ).toBe('2');
   });
 
   test('fills the directory of the project itself, and keeps its compose file', async () => {

@@ -20,7 +20,12 @@ export type Problems = readonly (DrillError | undefined)[];
  * @returns also the problems `dump-has-message`, `dump-cut-off`, `mariadb-failed`
  * @throws DrillError `interrupted`; as `openDump`; `usage` for what is no SQL, and when a dump needs a database and none is known
  */
-export async function loadSql(server: MariadbServer, dump: Readable, database: string | undefined) {
+export async function loadSql(
+  server: MariadbServer,
+  dump: Readable,
+  database: string | undefined,
+  readAccounts = readOwnAccounts,
+) {
   const { kind, head, stream } = await openDump(dump);
   if (kind !== 'sql') {
     stream.destroy();
@@ -30,7 +35,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
     );
   }
   const notes = new DumpNotes(head);
-  const own = await askOwn('read the accounts of the image', () => readOwnAccounts(server));
+  const own = await askOwn('read the accounts of the image', () => readAccounts(server));
   async function* script(): AsyncGenerator<Buffer> {
     yield* notes.watch(stream as AsyncIterable<Buffer>);
     yield Buffer.from(own);

@@ -36,6 +36,8 @@ export class DumpScript {
   connects = false;
   /** Whether it sets up roles as pg_dumpall does, and whether it gives one of them a password. */
   roles: 'none' | 'without passwords' | 'with passwords' = 'none';
+  /** Whether the line that ends the rows of a table has spaces after it. */
+  hasPaddedRows = false;
   readonly #script: Readable;
   readonly #leftOut: readonly RegExp[];
   readonly #beforeStatement: ScriptOptions['beforeStatement'];
@@ -94,6 +96,7 @@ export class DumpScript {
           continue;
         }
         if (this.#beforeStatement && !this.#isInRows) await this.#beforeStatement(line);
+        this.hasPaddedRows ||= this.#isInRows && /^\\\.[ \t]/.test(line);
         if (this.#isInRows && END_OF_ROWS.test(line)) {
           this.#isInRows = false;
           if (isSkipped) sent = end;

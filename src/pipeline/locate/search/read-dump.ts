@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import { SQL_SERVERS } from '../../../databases/all.ts';
 import { openPackedDump } from '../../../databases/common/dump-in-tar.ts';
 import type { Dumps } from '../../../databases/dumps.ts';
+import { Outline } from '../../../databases/common/outline.ts';
 import { preambleOf } from '../../../databases/common/preamble.ts';
 import { writerOf } from '../../../databases/writer.ts';
 import { linesOf } from '../../../sources/tool.ts';
@@ -23,6 +24,7 @@ export interface ReadDump {
   readonly hasDatabases: boolean;
   /** Options that mysqldump was not given, as its comments show: `--routines`. */
   readonly lacksOptions: readonly string[];
+  readonly outline: Outline;
 }
 
 export interface CountedTable {
@@ -72,9 +74,12 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
   };
   const times = new DumpTimes();
   const sections = new Set<string>();
+  const outline = new Outline();
   let bytes = 0;
   for await (const line of linesOf(stream, 'utf8')) {
     if ((bytes += line.length) > (isArchive ? MOST_BYTES_OF_CONTENTS : MOST_BYTES)) break;
+    // With two tables, it is not the dump of one.
+    if (outline.tables.size < 2) outline.take(`${line}\n`);
     if (copied !== undefined) {
       if (/^\\\.\r?$/.test(line)) copied = undefined;
       else {
@@ -118,6 +123,7 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     tables,
     times: isArchive ? times.declaredIn(kept) : times.newestIn(kept),
     hasDatabases: database !== undefined,
+    outline,
     lacksOptions: isCommented
       ? ['routines', 'events'].filter((one) => !sections.has(one)).map((one) => `--${one}`)
       : [],

@@ -7,6 +7,7 @@ import { isCalledZip } from '../../../support/file-extensions.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { type Files, findPlace } from './folders.ts';
 import { dumpFor, findDumps, type StoredDump } from './stored-dumps.ts';
+import { joinTableDumps } from './table-directories.ts';
 import { findTars, type FoundTar, type Tar, tarsAmong } from './tars.ts';
 
 export interface SearchResult {
@@ -65,7 +66,7 @@ function findArchives(files: Files, places: readonly KeptPlace[], stack: StackFa
 
 async function findNamed(files: Files, context: SearchContext): Promise<SearchResult> {
   const { stack, places, archives, tars } = context;
-  const dumps = await findDumps(files.values(), stack);
+  const dumps = joinTableDumps(await findDumps(files.values(), stack), files.values());
   const copied = places.filter((place) => !isDumped(place, dumps, stack));
   const ofArchives = await findTars(archives, copied, stack);
   const left = leftIn({ files, dumps, tars: ofArchives }, context);
@@ -86,7 +87,11 @@ async function openOthers(found: SearchResult, { stack, tars }: SearchContext): 
   const files = new Map([...found.files, ...inside.map((one) => [one.file.path, one] as const)]);
   // They may have the same dumps again.
   if (undumpedIn(found, stack).length === 0) return { ...found, files };
-  return { ...found, files, dumps: [...found.dumps, ...(await findDumps(inside, stack))] };
+  return {
+    ...found,
+    files,
+    dumps: [...found.dumps, ...joinTableDumps(await findDumps(inside, stack), inside)],
+  };
 }
 
 const leftIn = ({ files, dumps, tars }: SearchResult, { places, stack }: SearchContext): KeptPlace[] =>

@@ -1,6 +1,7 @@
 // The dumps that a store has, and which of them is that of a server.
 import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { Outline } from '../../../databases/common/outline.ts';
 import { familyOf, namedDatabaseOf, ownDatabaseOf } from '../../../databases/recognise.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { isCalledCompressed, isTar, withoutCompression } from '../../../support/file-extensions.ts';
@@ -104,6 +105,7 @@ function asDamaged(
     tables: [],
     times: [],
     lacksOptions: [],
+    outline: new Outline(),
   };
 }
 

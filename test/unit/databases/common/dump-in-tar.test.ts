@@ -43,6 +43,11 @@ test('is a finding if it is cut off', async () => {
   await expect(text(stream)).rejects.toMatchObject({ code: 'damaged-dump', blame: 'finding' });
 });
 
+test('is a finding if the tar is cut off after it, where further dumps may have been', async () => {
+  const { stream } = await open((await tar({ 'blog.sql': SQL })).subarray(0, -1024));
+  await expect(text(stream)).rejects.toMatchObject({ code: 'damaged-dump', blame: 'finding' });
+});
+
 test('leaves a folder of pg_dump as it is', async () => {
   const folder = await tar({ 'shop/toc.dat': 'PGDMP', 'shop/3456.dat': '1' });
   expect((await open(folder)).kind).toBe('tar');
