@@ -1,4 +1,5 @@
-// A drill of dumps without an application. It gets a stack with one server for each dump, and is then a drill like any other.
+// A drill of dumps without an application. It gets a stack with one server for each dump, and is then a drill
+// like any other.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
@@ -15,7 +16,7 @@ import { type Identified, identifyDump } from '../../pipeline/locate/identify-du
 
 const STACK = 'dump';
 
-/** Returns the drill with that stack. @throws DrillError as `findItem` and `identifyDump` */
+/** Returns the drill with the generated stack. @throws DrillError as `findItem` and `identifyDump` */
 export async function withServers(
   written: BackupDrill,
   store: Pick<FindOptions, 'base' | 'open'>,

@@ -1,4 +1,5 @@
-// Checks what a drill of a stored backup needs, before anything starts: compose files, values, the store, the disk.
+// Checks what a drill of a stored backup needs, before anything starts: compose files, secret values, the
+// backup and disk space.
 import type { CheckedNeed, Room } from '../../drill/conditions.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { NEWEST_FILE } from '../../sources/wording.ts';
@@ -42,12 +43,12 @@ export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly options: FindOptions;
   /** Reads the values of external secrets and configs that the swarm file does not have. */
   readonly readExternals: (swarm: SwarmFile | undefined) => Promise<readonly unknown[]>;
-  /** Gets the restore targets that were found without running `fetch`, and no secret values. */
+  /** Receives the restore targets that were found without running `fetch`. It gets no secret values. */
   readonly onFound?: ((found: FoundBackup) => void) | undefined;
   readonly room?: Room | undefined;
 }
 
-/** @throws DrillError `usage` for a name that no stack has, and for what Docker would refuse: nothing should start then */
+/** @throws DrillError `usage` as `checkStacks`: the run must not start then */
 export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   const { drill, stacks, leftOut, targets, options } = request;
   const ofStacks = await checkStacks(request, options.base);
@@ -122,7 +123,7 @@ const unproven = (subject: string, detail: string, fix: string): CheckedNeed => 
   fix,
 });
 
-/** Names what is empty in the backup, and what it has that no restore target covers. */
+/** Reports restore targets that are empty in the backup, and data in the backup that no restore target covers. */
 function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], request: Needs): CheckedNeed[] {
   return [
     ...request.targets
@@ -140,7 +141,7 @@ function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], re
   ];
 }
 
-/** Names the files with secrets that have no copy, or another one. */
+/** Reports local secret files that have no copy elsewhere, or whose copy differs. */
 async function checkCopies(stored: readonly StoredTarget[], request: Needs): Promise<CheckedNeed[]> {
   const { drill, targets, options } = request;
   // The copy may be in a part of the backup that was not fetched or found.
@@ -154,13 +155,16 @@ async function checkCopies(stored: readonly StoredTarget[], request: Needs): Pro
   });
 }
 
-/** Reads the beginning of a dump: a file that has a size may have nothing in it. @throws as `openPackedDump` */
+/**
+ * Reads the beginning of a dump, because a compressed or encrypted file has a size even if it is empty.
+ * @throws as `openPackedDump`
+ */
 async function requireDump({ target, item }: StoredTarget): Promise<void> {
   if (target.kind !== 'dump') return;
   const tables = target.file ? undefined : await findTableDumps(item);
   const { damage } = tables?.find((one) => one.damage) ?? {};
   if (damage) throw damage;
-  // All of an archive may come before the dump.
+  // To reach a dump inside an archive, the whole archive may have to be read.
   if (tables || item.kind !== 'file' || (item.isSlow && item.bytes > SMALL_DUMP)) return;
   const { stream } = await openPackedDump(await openDecrypted(item), item.path);
   stream.on('error', () => undefined).destroy();
@@ -172,7 +176,7 @@ const SMALL_DUMP = 1000;
 const listedTops = (one: StoredTarget | undefined): Tops | undefined =>
   one?.item.kind === 'directory' && one.target.kind !== 'dump' ? topsOf(one.item.entries) : undefined;
 
-/** Looks at the swarm file, then for what it does not have. */
+/** Checks the swarm state backup, and then the values of the external secrets and configs that it lacks. */
 async function checkObjects({ drill, options, readExternals }: Needs): Promise<CheckedNeed[]> {
   const named = namedIn(drill);
   if (named && isFetched(named.from)) return [{ subject: 'swarm', state: 'ok', detail: FETCHED }];
