@@ -122,3 +122,14 @@ test.for<[string, Change]>([
   await edit(join(directory, file), change);
   expect(await problemsOf(directory, await pin(reports))).toContain(`4: ${file}: was changed`);
 });
+
+test.for(['names', 'text', 'at', 'differences', 'rows'])(
+  'names a journal in which a changed byte has renamed the field "%s"',
+  async (field) => {
+    await using reports = await SampleReports.create();
+    const { directory } = await reports.addRun({ drills: sideBySide({}) });
+    const journal = 'total-loss/journal.jsonl';
+    await edit(join(directory, journal), (text) => text.replace(`"${field}":`, `"X${field.slice(1)}":`));
+    expect(await problemsOf(directory, await pin(reports))).toContain(`4: ${journal}: was changed`);
+  },
+);

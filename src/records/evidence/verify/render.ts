@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { buildReport } from '../../../pipeline/report/build.ts';
 import { parseJournal, selectEvents } from '../../../drill/journal-reader.ts';
+import { buildReadableReport } from '../../../pipeline/report/readable-report.ts';
 import { buildRun } from '../../../pipeline/report/run.ts';
 import type { Report, Run } from '../../../pipeline/report/schema.ts';
 import { VERDICT_SIGNS } from '../../../pipeline/report/view/verdict-view.ts';
@@ -21,10 +22,7 @@ export type RenderedDrill = Rendered['drills'][number];
 
 /** @param program this one, as `describeProgram` names it */
 export function render(stored: StoredRun, program: string) {
-  const asStored = rebuild(stored, (journal) => journal);
-  // Reports that were built after the run lack the passwords and rows of its journals.
-  const filtered = asStored.differences.length > 0 && rebuild(stored, withoutSecrets);
-  const rebuilt = filtered && filtered.differences.length < asStored.differences.length ? filtered : asStored;
+  const rebuilt = rebuildIntact(stored) ?? rebuildAsWritten(stored);
   return {
     ...rebuilt,
     /** Why the differences decide nothing: another version wrote the run, and builds other reports from the same journals. Null if they do. */
@@ -32,11 +30,34 @@ export function render(stored: StoredRun, program: string) {
   };
 }
 
+type Rebuilt = ReturnType<typeof rebuild>;
+
+/** Returns undefined unless the files match. This is the fast way: it trusts that the events have their types. */
+function rebuildIntact(stored: StoredRun): Rebuilt | undefined {
+  try {
+    const rebuilt = rebuild(stored, buildReport);
+    return rebuilt.differences.length === 0 ? rebuilt : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Builds the reports as the program writes them: without damaged events, and after the run without passwords and rows. */
+function rebuildAsWritten(stored: StoredRun): Rebuilt {
+  const whole = rebuild(stored, buildReadableReport);
+  const filtered = rebuild(stored, buildReadableReport, withoutSecrets);
+  return filtered.differences.length < whole.differences.length ? filtered : whole;
+}
+
+type Build = typeof buildReadableReport;
+
 /** @param filter returns the text to build a report from */
-function rebuild(stored: StoredRun, filter: (journal: string) => string) {
+function rebuild(stored: StoredRun, build: Build, filter = (journal: string): string => journal) {
   const drills = stored.files.flatMap((file) => {
     const directory = /^([^/]+)\/journal\.jsonl$/.exec(file)?.[1];
-    return directory === undefined ? [] : [renderDrill(stored, directory, filter(readText(stored, file)))];
+    return directory === undefined
+      ? []
+      : [renderDrill(stored, directory, filter(readText(stored, file)), build)];
   });
   const run = expectRun(buildRun(drills.map(({ report }) => report)), readJson<Run>(stored, 'run.json'));
   const differences = [
@@ -58,13 +79,13 @@ function rebuild(stored: StoredRun, filter: (journal: string) => string) {
 }
 
 /** Returns a drill as its journal says. */
-function renderDrill(run: StoredRun, directory: string, journal: string) {
+function renderDrill(run: StoredRun, directory: string, journal: string, build: Build) {
   const { events, damagedLines } = parseJournal(journal);
   const plan = selectEvents(events, 'plan')[0];
   const otherVersion = findUnreadableVersion(events);
   const readable = otherVersion === undefined ? events : [];
   const written = readJson<Report>(run, `${directory}/report.json`);
-  const rebuilt = buildReport(readable, {
+  const rebuilt = build(readable, {
     name: directory,
     damagedLines,
     // A journal that was cut before its first date does not say when it began. Point 4 has the digest of the report.
@@ -74,7 +95,7 @@ function renderDrill(run: StoredRun, directory: string, journal: string) {
     directory,
     report: expectReport(rebuilt, readable, written),
     /** SHA-256 of the drill's file as it was when it started. */
-    text: plan && otherVersion === undefined ? digestOfFile(plan.text) : null,
+    text: typeof plan?.text === 'string' && otherVersion === undefined ? digestOfFile(plan.text) : null,
     /** Whether its reason may contain a password or a row, so that no problem may quote it. */
     isSecret: mayHaveSecrets(events),
     /** Version of a journal that this program can't read: its report is that of an empty one. */
