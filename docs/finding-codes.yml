@@ -2592,6 +2592,12 @@ sqlite-files-damaged:
       hasMoreDirectories: false
     text: the only SQLite database in "data" is damaged or incomplete
     advice: A copy of a database that is in use can be torn, or lack its -wal file. Make the backup job run `sqlite3 app.db ".backup backup.db"`, and restore that file with a `sqlite` target
+sqlite-files-unchecked:
+  - subject: data
+    params:
+      databases: 1
+    text: the integrity check of 1 SQLite database in "data" did not finish in time, so a torn copy would go unnoticed
+    advice: Make the backup job run `sqlite3 app.db ".backup backup.db"`, and restore that file with a `sqlite` target. If the job copies it while the application is stopped, run the suggested `accept` command
 sqlite-full-text-index-stale:
   - subject: data
     params:
