@@ -9,7 +9,7 @@ import { commits } from './commits.ts';
 import { comparison } from './comparison/comparison.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
 import { drill } from './drill.ts';
-import { dump } from './dump.ts';
+import { dump } from './dump/dump.ts';
 import { example } from './example.ts';
 import { failures } from './failures.ts';
 import { firstRun } from './first-run.ts';
