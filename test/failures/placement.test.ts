@@ -57,6 +57,11 @@ await testVariants({
     fields: { ...AS_PROJECT, disaster: ['total-loss', 'stack-removed'] },
     expected: { '': green('db', 'uploads'), '.stack-removed': HIDDEN },
   },
+  'empty-image-volume': {
+    stack: changing({ tools: { image: 'postgres:17', entrypoint: ['sleep', 'infinity'], init: true } }),
+    fields: { disaster: 'stack-removed' },
+    expected: { '.stack-removed': green() },
+  },
   'beside-the-image-volume': {
     stack(stack) {
       const environment = {

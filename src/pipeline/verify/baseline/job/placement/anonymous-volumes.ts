@@ -52,8 +52,9 @@ export async function findAnonymousData(
         !session.addedVolumes?.get(service.fullName)?.has(volume) &&
         data.servers.some((server) => isOwn(server.service)) &&
         (above !== undefined || isDataDirectory(service, path));
-      // A server that was told another data directory leaves the volume of its image empty.
-      if (mount || (isOfServer && (await node.exec(['find', Source, '-type', 'f'])) !== ''))
+      if (!mount && !isOfServer) continue;
+      // An image's volume stays empty in a sidecar that uses only its tools, or if the server has another data directory.
+      if (!isOfImage || (await node.exec(['find', Source, '-type', 'f'])) !== '')
         all.push({ container, path, volume, mount, above });
     }
   }
