@@ -53,7 +53,7 @@ test('exits with 64 for a journal of version 1, and says what to do', async () =
   const text = asText(recoveredSample()).replace(`"journal":${JOURNAL_VERSION}`, '"journal":1');
   const { exitCode, stderr } = await swarmDrill('report', await journalOf('old', text));
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('the journal is in format 1, but this swarm-drill reads only format 3');
+  expect(stderr).toContain('the journal is in format 1, but this swarm-drill reads only formats 3 and 4');
   expect(stderr).toContain('Rebuild the report with that older release');
 });
 
