@@ -16,6 +16,10 @@ const DUMPS = {
   'cut.sql': ADMINER,
   'old.sql': "SET client_encoding = 'UTF8';\nCREATE TABLE t (at abstime);\nINSERT INTO t VALUES ('now');\n",
   'a*.sql': sqlite(''),
+  'trigger.sql':
+    'PRAGMA foreign_keys=OFF;\nCREATE TABLE t(id);\nINSERT INTO t VALUES(1);\nCREATE TRIGGER g AFTER INSERT ON t\nBEGIN SELECT 1; END;\n',
+  'navicat.sql':
+    '/*\nNavicat PGSQL Data Transfer\nTarget Server Type    : PGSQL\n*/\n\n-- Table structure\nDROP TABLE "public"."t";\nCREATE TABLE "public"."t" (id int4);\nINSERT INTO "public"."t" VALUES (1);\n',
 };
 
 beforeAll(async () => {
@@ -35,6 +39,8 @@ test.for([
   ['cut-dump', /^not-recovered: .*ends too early/],
   ['old-dump', /^inconclusive: .*does not exist.*states no version/],
   ['a-dump', /^not-recovered: .*ends too early/],
+  ['trigger-dump', /^recovered: .*a cut between statements cannot be seen/],
+  ['navicat-dump', /^recovered/],
   ['mein büro', /^recovered/],
 ] as const)('%s', async ([drill, verdict]) => {
   expect(outcome(await project.report(drill))).toMatch(verdict);

@@ -16,14 +16,18 @@ export class Problems {
   /** Each reason once, in the order in which they came, with whether it is harmless: everything is restored in spite of it. */
   readonly #found = new Map<string, { readonly reason: Finding | string; readonly isHarmless: boolean }>();
   #pending: { readonly state: string; readonly text: string } | undefined;
+  /** Set while psql has printed only comments of a statement: `/*` inside of one, else empty. */
+  #beforeStatement: string | undefined;
 
   take(line: string): void {
     const [, kind, state = '', said = ''] = LINE.exec(line) ?? [];
     // Of a connection that fails, psql names the socket first.
     const text = said.replace(/^.* failed: FATAL: +/, '');
+    if (kind === undefined && this.#beforeStatement !== undefined)
+      return this.#takeStatement(`${this.#beforeStatement} ${line}`);
     // The end of rows that were not taken.
     if (kind === undefined || text.startsWith('invalid command \\')) return;
-    if (kind === 'STATEMENT') return this.#add(text);
+    if (kind === 'STATEMENT') return this.#takeStatement(text);
     this.#add('');
     this.count++;
     this.#pending = { state, text };
@@ -42,7 +46,15 @@ export class Problems {
     return [...this.#found.values()].filter(({ isHarmless }) => isHarmless).map(({ reason }) => reason);
   }
 
+  /** psql takes a block comment, such as Navicat's header, for the start of the statement that follows. */
+  #takeStatement(text: string): void {
+    const statement = text.replace(COMMENTS, '');
+    if (statement === '' || statement.startsWith('/*')) this.#beforeStatement = statement.slice(0, 2);
+    else this.#add(statement);
+  }
+
   #add(statement: string): void {
+    this.#beforeStatement = undefined;
     if (!this.#pending) return;
     const { state, text } = this.#pending;
     this.#pending = undefined;
@@ -64,6 +76,7 @@ export class Problems {
   }
 }
 const MOST = 1000;
+const COMMENTS = /^(?:\s+|--.*|\/\*.*?\*\/)*/;
 
 /** What a view is filled from is on another server, which is not there yet or has no such table. Its own tables are created before. */
 const FAR = /^(?:08|HV|42P01|55000)/;

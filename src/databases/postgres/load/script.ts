@@ -26,6 +26,8 @@ export interface ScriptOptions {
   /** Is awaited before psql gets a line that may name a role or a locale. @param line one character for each byte */
   readonly beforeStatement?: (line: string) => Promise<void>;
 }
+/** Before version 8, pg_dump wrote these comments, and no last one. */
+const OF_VERSION_7 = /^-- (?:Data for )?TOC entry \d+ \(OID \d+\)/;
 const END_OF_ROWS = /^\\\.\r?\n?$/;
 
 /** A dump of pg_dump, of pg_dumpall, or any other script. Its comments say what it is of, and whether it has an end. */
@@ -44,7 +46,8 @@ export class DumpScript {
   readonly #begun = new Set<string>();
   /** Whether pg_dump wrote it. What others write may have a dump of pg_dump in a value. */
   #isMarked = false;
-  #isOfAdminer = false;
+  /** Whether its tool's last line came after the last rows. A script may add rows to a dump. */
+  #hasEnded = false;
   #hasRows = false;
   #isInRows = false;
   #isDataNext = false;
@@ -65,9 +68,9 @@ export class DumpScript {
     return this.#begun.size === 0 && !this.#isInRows;
   }
 
-  /** Whether its beginning promises an end. */
+  /** Whether a cut between two statements would have shown. */
   get showsEnd(): boolean {
-    return this.#isMarked || this.#isOfAdminer;
+    return this.#hasEnded;
   }
 
   /** @param accepts sends a COPY without rows, and returns whether the server takes it */
@@ -144,19 +147,26 @@ export class DumpScript {
     this.#timescale = undefined;
   }
 
+  #end(part: string): void {
+    if (this.#begun.delete(part)) this.#hasEnded = true;
+  }
+
   #note(line: string): void {
     const comment = /^-- PostgreSQL database (cluster )?dump( complete)?\s*$/.exec(line);
     if (line.startsWith('-- ')) this.#areMembershipsNext = /^-- Role memberships\s*$/.test(line);
     if (comment) this.#isMarked ||= !this.#hasRows;
-    if (/^(?:INSERT|COPY)/.test(line)) this.#hasRows = true;
+    if (/^(?:INSERT|COPY)/.test(line)) {
+      this.#hasRows = true;
+      this.#hasEnded = false;
+    }
     if (/^ALTER ROLE .* WITH /.test(line) && this.roles !== 'with passwords')
       this.roles = / PASSWORD '/.test(line) ? 'with passwords' : 'without passwords';
-    if (!this.#hasRows && ADMINER.begins.test(line)) {
-      this.#isOfAdminer = true;
-      this.#begun.add('Adminer');
-    } else if (ADMINER.ends.test(line)) this.#begun.delete('Adminer');
+    if (!this.#hasRows && ADMINER.begins.test(line)) this.#begun.add('Adminer');
+    else if (ADMINER.ends.test(line)) this.#end('Adminer');
     if (!this.#isMarked) return;
-    if (comment) this.#begun[comment[2] ? 'delete' : 'add'](comment[1] ?? '');
+    if (comment?.[2]) this.#end(comment[1] ?? '');
+    else if (comment) this.#begun.add(comment[1] ?? '');
+    else if (OF_VERSION_7.test(line)) this.#begun.clear();
     else if (line.startsWith('-- Data for Name: ')) this.#isDataNext = true;
     else if (line.startsWith('INSERT')) this.#hasInserts ||= this.#isDataNext;
     else this.version ??= /^-- Dumped from database version (\S+)/.exec(line)?.[1];

@@ -6,7 +6,7 @@ function read(error: string, statement: string) {
   const problems = new Problems();
   problems.take(`psql:<stdin>:7: ERROR:  ${error}`);
   problems.take('LOCATION:  somewhere, file.c:1');
-  problems.take(`psql:<stdin>:7: STATEMENT:  ${statement}`);
+  for (const line of `psql:<stdin>:7: STATEMENT:  ${statement}`.split('\n')) problems.take(line);
   return { failures: problems.list({ isHarmless: false }), warnings: problems.listWarnings() };
 }
 
@@ -73,4 +73,12 @@ test.for([
   ],
 ])('shows no value of a row: %s', ([error = '', shown = '']) => {
   expect(read(error, 'CREATE INDEX i ON t (a);')).toEqual({ failures: [shown], warnings: [] });
+});
+
+test('judges the statement after a comment, and not the comment', () => {
+  const error = '42P01: relation "t" does not exist';
+  const header = '/*\nNavicat\nDROP nothing\n*/\n\n-- Table structure\n';
+  expect(read(error, `${header}DROP TABLE t;`).failures).toEqual([]);
+  expect(read(error, `${header}INSERT INTO t VALUES (1);`).failures).toEqual(['relation "t" does not exist']);
+  expect(read(error, '/* never closed').failures).toHaveLength(1);
 });

@@ -125,3 +125,11 @@ test.for(SIZES)('lets functions find others where it is told to, in pieces of %i
   expect((await send(kept, size)).sent).toBe(kept.trimEnd());
   expect((await send(kept, size, { hasSearchPath: true })).sent).toBe(kept.replace(line, '').trimEnd());
 });
+
+test.for([
+  ['a whole dump', DUMP, true],
+  ['rows that a script added', `${DUMP}INSERT INTO kept VALUES (3, 'c');\n`, false],
+  ['pg_dump 7', '-- PostgreSQL database dump\n-- TOC entry 2 (OID 1724)\nCREATE TABLE t (id int);\n', false],
+] as const)('knows whether a cut would show in %s', async ([, dump, showsEnd]) => {
+  expect((await send(dump, 50)).script).toMatchObject({ isComplete: true, showsEnd });
+});
