@@ -19,7 +19,6 @@ const NO_ENGINE = '--engine unix://$PWD/no.sock';
 /** A command may write to `out`, which is removed before each turn. */
 const SMALL = [
   '--help',
-  'init --example --force',
   'list',
   'validate example',
   'validate example-typescript',
@@ -31,9 +30,9 @@ const SMALL = [
   'notify test',
   'status',
   'history',
-  'report reports/latest',
+  'report --merge reports/latest --reports out',
   'keys show night.pub.pem',
-  'attest reports/latest --as reviewer --name Ada --signing-key night.pem',
+  'attest reports/latest --as reviewer --name Ada --signing-key reviewer.pem',
   'verify reports --key night.pub.pem',
   'export reports/latest --format page --output out',
   `manifest --output out ${NO_ENGINE}`,
@@ -43,6 +42,8 @@ const SMALL = [
   'swarm bundle --output out',
   `doctor ${NO_ENGINE}`,
   `clean ${NO_ENGINE}`,
+  // Last, since it adds a drill.
+  'init compose.yml --name other --force',
 ];
 
 /** The commands whose work grows with the number of drills or nights. */
@@ -137,7 +138,7 @@ async function compare(size: string, line: string, theirs: Side, ours: Side): Pr
   if (isSlower) process.exitCode = 1;
   const cells = [
     size,
-    `\`${line.replace(/ --(?!help|page|old-runs|from|example).*/, '')}\`${line.includes(NO_ENGINE) ? ', without an engine' : ''}`,
+    `\`${line.replace(/ --(?!help|page|old-runs|from).*/, '')}\`${line.includes(NO_ENGINE) ? ', without an engine' : ''}`,
     ...[before, now].map(({ elapsed }) => `${elapsed.toFixed(2)} s`),
     `${(now.elapsed / before.elapsed).toFixed(2)}${isSlower ? ', too slow' : ''}`,
     ...[before, now].map(({ processor }) => `${processor.toFixed(2)} s`),
