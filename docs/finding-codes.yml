@@ -2443,7 +2443,7 @@ secret-files-may-be-zeroed:
     params:
       path: uploads/credentials.json
       files: 1
-    text: uploads/credentials.json is filled with null bytes, and a manifest of version 0.3.0 does not say whether production had data there
+    text: uploads/credentials.json is filled with null bytes, and this older manifest does not say whether production had data there
     advice: Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command
 server-unreadable:
   - text: "swarm-drill cannot read the data of this server: query it in `expect`"

@@ -2,6 +2,7 @@
 // that could not write it, and directories that were copied here.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { upgradeRun } from '../../formats/journal/upgrade.ts';
 import { toDrillResults } from '../evidence/format/drill-results.ts';
 import type { Run } from '../../pipeline/report/schema.ts';
 import { type PastRun, runWithoutEnd } from './past-run.ts';
@@ -27,7 +28,7 @@ function parseRun(file: string, directory: string): PastRun | undefined {
   try {
     const run = JSON.parse(readFileSync(file, 'utf8')) as Run;
     if (run.schema !== 'swarm-drill/run@2') return undefined;
-    const drills = toDrillResults(run);
+    const drills = toDrillResults(upgradeRun(run));
     const environment = run.drills.find((report) => report.environment)?.environment;
     return {
       ...describeUnended(directory),

@@ -98,7 +98,7 @@ export const found = defineFindings({
     advice: 'Keep the older backups, and check the disk and the program that the backup job copies with',
   }),
   'secret-files-may-be-zeroed': (one: Files) => ({
-    text: `${filesAre(one)} filled with null bytes, and a manifest of version 0.3.0 does not say whether production had data there`,
+    text: `${filesAre(one)} filled with null bytes, and this older manifest does not say whether production had data there`,
     advice:
       'Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command',
   }),
