@@ -6,7 +6,8 @@ import { RECORDS_DIRECTORY } from '../../model/own-writes.ts';
 import { quoteLiteral } from '../../support/sql.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { ObjectFacts, ServiceFacts } from '../../project/compose/facts.ts';
-import { type Session, volumesInUse } from '../../pipeline/deploy/session.ts';
+import type { Session } from '../../pipeline/deploy/session.ts';
+import { locateNamed } from '../../pipeline/verify/baseline/stack/locate-mount.ts';
 import { type Client, Connection } from './connection.ts';
 import { databaseTarget, sqlOf } from '../../pipeline/verify/baseline/stack/stack-database.ts';
 
@@ -70,7 +71,7 @@ const inFiles = (
   async open() {
     // Each replica has its own volume, so always use the same one.
     const hasReplicas = service.mode === 'global' || service.replicas > 1;
-    const [first] = hasReplicas ? await volumesInUse(session, volume.fullName) : [];
+    const first = hasReplicas ? await locateNamed(session, volume.fullName) : undefined;
     // Use the service's container, so that a write is acknowledged only while the service runs. If its image has no
     // shell, use a tool container.
     const { node, id } = await session.swarm.taskContainer(service.fullName, first?.node);

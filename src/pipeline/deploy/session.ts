@@ -5,7 +5,7 @@ import { resolvePath } from '../../sources/tool.ts';
 import { minutes, type Seconds } from '../../support/clock.ts';
 import type { Topology } from '../../lab/swarm/name-nodes.ts';
 import type { Node } from '../../lab/swarm/node/node.ts';
-import { type Swarm, TASK_ANSWER_LIMIT } from '../../lab/swarm/swarm.ts';
+import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { withoutGuessedSidecars } from '../../project/compose/roles.ts';
 import { readStack } from '../../project/compose/read-stack.ts';
@@ -221,30 +221,6 @@ export function volumeOf(session: Session, written: string): Volume {
   const { swarm, stacks } = session;
   const name = findPath(written, stacks);
   return { swarm, node: homeOf(session, usersOf(name, stacks)), name: sourceOf(name, stacks) };
-}
-
-/**
- * Returns the volume on the node where a service uses it. That may not be the one that was filled: unless its constraints say where its data
- * is, Swarm moves a service to any node, onto an empty volume.
- */
-export const volumeInUse = async (session: Session, name: string): Promise<Volume> =>
-  (await volumesInUse(session, name))[0] ?? volumeOf(session, name);
-
-/** Returns the volume of each node on which a service uses it: replicas have one each. That of the node with the data comes first. */
-export async function volumesInUse({ swarm, nodes, stacks }: Session, name: string): Promise<Volume[]> {
-  const source = sourceOf(name, stacks);
-  const homes = usersOf(name, stacks).flatMap((service) => nodes.homes.get(service) ?? []);
-  const isUsed = async (node: Node): Promise<boolean> => {
-    const { containers } = node.engine.withLimit(TASK_ANSWER_LIMIT);
-    // A node that is down runs nothing.
-    const running = await containers.list({ filters: { volume: [source] } }).catch(() => []);
-    return running.length > 0;
-  };
-  const all = await Promise.all(swarm.nodes.map(async (node) => ((await isUsed(node)) ? [node] : [])));
-  return all
-    .flat()
-    .sort((a, b) => Number(homes.includes(b.name)) - Number(homes.includes(a.name)))
-    .map((node) => ({ swarm, node, name: source }));
 }
 
 /** Backup sidecars are not part of the application: after the disaster they have no repository, and may exit. */

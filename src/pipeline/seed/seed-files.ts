@@ -5,7 +5,8 @@ import { outputOrThrow } from '../../lab/containers/sidecar.ts';
 import { runAsRoot } from '../../lab/containers/volume.ts';
 import { usage } from '../../support/errors.ts';
 import { type HostFile, listFiles, tarOfFiles } from '../deploy/host-files.ts';
-import { type Session, type Stacks, volumeInUse } from '../deploy/session.ts';
+import type { Session, Stacks } from '../deploy/session.ts';
+import { locateNamed } from '../verify/baseline/stack/locate-mount.ts';
 import { findPath, sourceOf } from '../../project/mounts/lookup.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 
@@ -30,7 +31,7 @@ export function planFiles(
       `Under \`seed\` in the drill file, find \`into: ${into}\`, and change the path to a directory inside a volume or bind mount.`,
     );
   return async (session) => {
-    const volume = await volumeInUse(session, mount);
+    const volume = await locateNamed(session, mount);
     const input = tarOfFiles(await listFixtures(source));
     const result = await runAsRoot(volume, '/volume', ['sh', '-ec', UNPACK, 'sh', destination], { input });
     return outputOrThrow('tar', volume.node, 'not-unpacked', result);

@@ -8,7 +8,10 @@ import type { VolumeLocation } from '../files/manifest.ts';
 import { type DataMount, isSamePath } from './data-mounts.ts';
 import { inspectContainers, isRunning, type StackContainer } from './service-containers.ts';
 
-type MountAddress = Pick<DataMount, 'source' | 'place'>;
+/** A mount of one service, or a volume or host path with the node that was planned for it. */
+type MountAddress =
+  | Pick<DataMount, 'source' | 'place'>
+  | { readonly source: string; readonly place?: undefined; readonly planned: Node };
 
 /** `name` is the volume or host path to mount. */
 interface Location extends VolumeLocation {
@@ -31,7 +34,7 @@ function findMounted(
 ): Location[] {
   const all = containers.flatMap(({ node, service, inspection }) =>
     inspection.Mounts.filter(({ Name, Source, Destination, RW }) =>
-      service.fullName === place.service.fullName
+      service.fullName === place?.service.fullName
         ? isSamePath(Destination, place.path)
         : (Name ?? Source) === source && (withReaders || (RW && service.backsUp === undefined)),
     ).map(({ Name, Source }) => ({ node, name: Name ?? Source, hostPath: Source })),
@@ -67,8 +70,11 @@ export async function locateOn(
 }
 
 /** Returns the node that was planned for the data. */
-export const plannedNode = (session: Session, { source, place }: MountAddress): Node =>
-  place.kind === 'volume' ? volumeOf(session, source).node : homeOf(session, [place.service.fullName]);
+export function plannedNode(session: Session, mount: MountAddress): Node {
+  if (!mount.place) return mount.planned;
+  const { kind, service } = mount.place;
+  return kind === 'volume' ? volumeOf(session, mount.source).node : homeOf(session, [service.fullName]);
+}
 
 /**
  * Returns the application's copies, starting with that of the planned node: those of running containers, or else of stopped ones, or else
@@ -87,7 +93,7 @@ export function locateInUse(
       ? running
       : session.swarm.nodes.flatMap((node) => locateInContainers(node, mount, containers) ?? []);
   if (found.length > 0) return found.toSorted((a, b) => Number(b.node === home) - Number(a.node === home));
-  return mount.place.kind === 'anonymous' ? [] : [{ node: home, name: mount.source }];
+  return mount.place?.kind === 'anonymous' ? [] : [{ node: home, name: mount.source }];
 }
 
 /** Returns the copies of the mounts on all nodes. @param options.inUse only those of running containers, if a mount has any */
@@ -112,8 +118,15 @@ export async function locateCopies(
 }
 
 /** For a TypeScript drill, whose `seed` may also fill the copy of a service that only reads it. */
-export const locateMount = async (session: Session, mount: DataMount): Promise<VolumeLocation[]> =>
+export const locateMount = async (session: Session, mount: MountAddress): Promise<VolumeLocation[]> =>
   locateInUse(session, mount, await inspectContainers(session), { withReaders: true });
+
+/** Returns the first copy of a mount. @param written its name in a compose file or in the swarm */
+export async function locateNamed(session: Session, written: string): Promise<Volume> {
+  const volume = volumeOf(session, written);
+  const [copy] = await locateMount(session, { source: volume.name, planned: volume.node });
+  return { ...volume, node: copy?.node ?? volume.node };
+}
 
 /**
  * Returns the copy that replaces the one of `node`: its own, or that of a node which had no files.
