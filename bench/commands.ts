@@ -57,7 +57,7 @@ const LARGE = [
   'history',
   'history --page',
   'verify reports',
-  'clean --old-runs --dry-run',
+  'clean --old-runs --keep 400d --dry-run',
 ];
 
 /** In seconds; `processor` includes child processes. */
