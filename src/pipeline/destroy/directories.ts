@@ -8,7 +8,7 @@ import { causeFailure } from './cause.ts';
 
 /** A file is truncated: a service can't start without one that it mounts. */
 const DELETE =
-  'for path; do if test -d "$path"; then find "$path/" -mindepth 1 -delete; else : >"$path"; fi; done';
+  'for path; do if test -d "$path"; then find "$path/" -mindepth 1 -maxdepth 1 -exec rm -rf {} +; else : >"$path"; fi; done';
 /** A service that starts again creates files of the same names, so the proof is when each was created. */
 const LOOK =
   'if test -d "$0"; then find "$0/" -mindepth 1 -maxdepth 1 -exec stat -c "%n %i %w" {} + | sort; else cat "$0"; fi | cksum';
