@@ -5,6 +5,7 @@ import { openLab } from '../src/lab/open.ts';
 import { usage } from '../src/support/errors.ts';
 import { application } from './application/application.ts';
 import { contents } from './contents/contents.ts';
+import { commands } from './commands.ts';
 import { commits } from './commits.ts';
 import { comparison } from './comparison/comparison.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
@@ -41,6 +42,7 @@ const PARTS: Readonly<Record<string, (lab: Lab) => Promise<void>>> = {
 const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   application,
   contents,
+  commands,
   commits,
   comparison,
   dump,
@@ -59,6 +61,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
 const ONLY_BY_NAME = [
   'application',
   'copies',
+  'commands',
   'commits',
   'comparison',
   'dump',
