@@ -18,7 +18,10 @@ export interface DataSource {
   listDatabases(): Promise<string[]>;
   /** Returns the accounts that can log in, or none if the drill may not read them. */
   readAccounts(): Promise<Account[]>;
-  writeMarker(database: string, id: string): Promise<void>;
+  /** @param replaces a marker to remove */
+  writeMarker(database: string, id: string, replaces?: string): Promise<void>;
+  /** Deletes the rows of every table, as a wrong `DELETE` would. */
+  deleteRows(database: string): Promise<void>;
   /** Returns undefined if the database does not exist. */
   read(database: string, options: ReadOptions): Promise<Reading | undefined>;
 }

@@ -41,10 +41,24 @@ export async function openMariadbData(service: MariadbService): Promise<DataSour
     defaultDatabase: server.database,
     listDatabases: async () => (await query(server, DATABASES)).map(unescapePrinted).sort(),
     readAccounts: async () => (await readAccounts(server)).filter(({ host }) => host !== '').map(toAccount),
-    async writeMarker(database, id) {
+    async writeMarker(database, id, replaces = '') {
       const table = `${quoteName(database)}.${MARKER_TABLE}`;
       const create = `CREATE TABLE IF NOT EXISTS ${table} (id varchar(100) PRIMARY KEY);`;
-      await query(server, `${SESSION} ${create} INSERT IGNORE INTO ${table} VALUES (${quoteText(id)});`);
+      const insert = `INSERT IGNORE INTO ${table} VALUES (${quoteText(id)});`;
+      await query(
+        server,
+        `${SESSION} ${create} ${insert} DELETE FROM ${table} WHERE id = ${quoteText(replaces)};`,
+      );
+    },
+    async deleteRows(database) {
+      const tables = await query(
+        server,
+        `SELECT table_name FROM information_schema.tables WHERE table_schema = ${quoteText(database)} AND table_type = 'BASE TABLE'`,
+      );
+      const statements = tables.map(
+        (name) => `TRUNCATE ${quoteName(database)}.${quoteName(unescapePrinted(name))};`,
+      );
+      await query(server, `${SESSION} SET foreign_key_checks = 0; ${statements.join(' ')}`);
     },
     read: (database, options) => readDatabase(server, database, options),
   };

@@ -15,14 +15,22 @@ import {
 } from './server.ts';
 
 /** The table gets the schema and owner of most other tables, and anyone may read it: whatever dumps them can dump it. */
-const markerScript = (id: string): string => `
-  SELECT format('CREATE TABLE IF NOT EXISTS %1$s (id text PRIMARY KEY); GRANT SELECT ON %1$s TO PUBLIC; INSERT INTO %1$s VALUES (%3$L) ON CONFLICT DO NOTHING; ALTER TABLE %1$s OWNER TO %2$I',
-    quote_ident(nspname) || '.${MARKER_TABLE}', pg_get_userbyid(relowner), ${quoteLiteral(id)})
+const markerScript = (id: string, replaces = ''): string => `
+  SELECT format('CREATE TABLE IF NOT EXISTS %1$s (id text PRIMARY KEY); GRANT SELECT ON %1$s TO PUBLIC; INSERT INTO %1$s VALUES (%3$L) ON CONFLICT DO NOTHING; DELETE FROM %1$s WHERE id = %4$L; ALTER TABLE %1$s OWNER TO %2$I',
+    quote_ident(nspname) || '.${MARKER_TABLE}', pg_get_userbyid(relowner), ${quoteLiteral(id)}, ${quoteLiteral(replaces)})
   FROM (SELECT nspname, relowner, count(*) FROM ${TABLES} AND nspname !~ '^_' AND pg_has_role(relowner, 'MEMBER') GROUP BY 1, 2
     UNION ALL SELECT nspname, datdba, 0 FROM pg_database, pg_namespace
       WHERE datname = current_database() AND nspname = 'public' AND pg_has_role(datdba, 'MEMBER')
     ORDER BY 3 DESC, 1 LIMIT 1) AS usual
   WHERE NOT pg_is_in_recovery() \\gexec
+`;
+
+/** One statement, so that no foreign key objects. The markers are among the rows. */
+const DELETE_ROWS = `
+  SET lock_timeout = '30s';
+  SELECT 'TRUNCATE ' || string_agg(oid::regclass::text, ', ') || ' CASCADE'
+  FROM (SELECT oid FROM ${TABLES} UNION ALL SELECT oid FROM pg_class WHERE relname = '${MARKER_TABLE}') AS tables
+  WHERE has_table_privilege(oid, 'TRUNCATE') AND NOT pg_is_in_recovery() HAVING count(*) > 0 \\gexec
 `;
 
 /** @throws as `findServer` */
@@ -32,8 +40,11 @@ export async function openPostgresData(service: PostgresService): Promise<DataSo
     defaultDatabase: service.database,
     listDatabases: () => listUsed(server),
     readAccounts: () => readAccounts(server),
-    async writeMarker(database, id) {
-      await runClient(server, psql(database), { input: markerScript(id), settings: SETTINGS });
+    async writeMarker(database, id, replaces) {
+      await runClient(server, psql(database), { input: markerScript(id, replaces), settings: SETTINGS });
+    },
+    async deleteRows(database) {
+      await runClient(server, psql(database), { input: DELETE_ROWS, settings: SETTINGS });
     },
     read: (database, options) =>
       readDatabase(server, database, options).catch(async (error: unknown) => {

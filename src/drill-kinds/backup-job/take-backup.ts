@@ -1,14 +1,12 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
 import { join } from 'node:path';
-import { isFinding } from '../../support/errors.ts';
 import { askOwn } from '../../support/own-question.ts';
-import { reportFact, step } from '../../support/trace.ts';
+import { step } from '../../support/trace.ts';
 import { copiesOf } from '../../project/drill-file/targets.ts';
 import { findBackup } from '../../pipeline/restore/restorer/find-backup.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { type ReadDrill, withSources } from '../../pipeline/plan/read-drill.ts';
 import { type FoundBackup, restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
-import type { BucketNote } from '../../pipeline/restore/runbook/servers/bucket-notes.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
 import type { JobPlace } from '../../pipeline/verify/baseline/job/checks.ts';
@@ -18,8 +16,8 @@ import { findService } from '../../project/mounts/lookup.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { type Dropped, findDropped } from './dropped.ts';
 import type { JobDrill } from './read-job.ts';
-import { runJob } from '../../pipeline/backup/job/run-job.ts';
-import { blameUnserved, describeNote } from '../../pipeline/backup/storage/s3-calls.ts';
+import { runJobOnce } from './run-once.ts';
+import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
 
 /** The job's backup and the baseline. Both are kept outside the lab, so they survive the loss of every node. */
 export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {
@@ -87,14 +85,6 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   };
 }
 
-/** @returns the calls that the lab's S3 server could not serve @throws DrillError a finding, or `call-not-served` */
-async function runJobOnce({ job }: JobDrill, seeded: Seeded): Promise<BucketNote[]> {
-  await runJob(seeded.session, job).catch(async (error: unknown) => {
-    throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
-  });
-  return reportNotes(seeded);
-}
-
 /** Finds the newest backup in a copy of the job's storage. @throws DrillError a finding if it lacks a restore target */
 async function findInCopy(drill: JobDrill, copy: string): Promise<Pick<TakenBackup, 'read' | 'found'>> {
   const read = withSources(drill.read, drill.storage.localDrill(copy));
@@ -123,10 +113,4 @@ async function findJobPlaces({ read: { drill, stacks } }: JobDrill, session: Ses
     }));
   });
   return (await Promise.all(places)).flat();
-}
-
-async function reportNotes({ storage }: Seeded): Promise<BucketNote[]> {
-  const notes = await storage.readNotes();
-  if (notes.length > 0) reportFact({ event: 'adapted', differences: notes.map(describeNote) });
-  return notes;
 }

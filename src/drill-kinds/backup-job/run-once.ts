@@ -1,0 +1,22 @@
+// Runs the team's job once, and reports the calls that the lab's storage could not serve.
+import { runJob } from '../../pipeline/backup/job/run-job.ts';
+import { blameUnserved, describeNote } from '../../pipeline/backup/storage/s3-calls.ts';
+import type { BucketNote } from '../../pipeline/restore/runbook/servers/bucket-notes.ts';
+import { isFinding } from '../../support/errors.ts';
+import { reportFact } from '../../support/trace.ts';
+import type { Seeded } from './deploy-seeded.ts';
+import type { JobDrill } from './read-job.ts';
+
+/** @returns the calls that the lab's S3 server could not serve @throws DrillError a finding, or `call-not-served` */
+export async function runJobOnce({ job }: JobDrill, seeded: Seeded): Promise<BucketNote[]> {
+  await runJob(seeded.session, job).catch(async (error: unknown) => {
+    throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
+  });
+  return reportNotes(seeded);
+}
+
+async function reportNotes({ storage }: Seeded): Promise<BucketNote[]> {
+  const notes = await storage.readNotes();
+  if (notes.length > 0) reportFact({ event: 'adapted', differences: notes.map(describeNote) });
+  return notes;
+}
