@@ -194,6 +194,7 @@ export class InMemoryEngine implements Engine {
   }
 
   async ping(): Promise<void> {}
+  readonly events = unsupported('events');
   async info() {
     return {
       ID: 'in-memory',

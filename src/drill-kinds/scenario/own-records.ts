@@ -8,7 +8,7 @@ import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { ObjectFacts, ServiceFacts } from '../../project/compose/facts.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
 import { locateNamed } from '../../pipeline/verify/baseline/stack/locate-mount.ts';
-import { type Client, Connection } from './connection.ts';
+import { type Client, Connection } from '../../lab/containers/connection.ts';
 import { databaseTarget, sqlOf } from '../../pipeline/verify/baseline/stack/stack-database.ts';
 
 export type OwnStorage =

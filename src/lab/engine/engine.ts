@@ -108,6 +108,9 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
       await get('/_ping');
     },
     info: () => get<api.EngineInfo>('/info'),
+    /** Returns one line of JSON for each event from now on, until the stream is destroyed. */
+    events: (filters: api.Filters) =>
+      send<Readable>({ method: 'GET', path: '/events', query: { filters }, isStream: true }),
 
     swarm: {
       inspect: () => get<api.ClusterInspection>('/swarm'),

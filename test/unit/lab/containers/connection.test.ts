@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { Duplex, Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import type { ContainerProcess } from '../../../../src/lab/engine/start-process.ts';
-import { Connection } from '../../../../src/drill-kinds/scenario/connection.ts';
+import { Connection } from '../../../../src/lab/containers/connection.ts';
 import { seconds } from '../../../../src/support/clock.ts';
 import { orTimedOut } from '../../../../src/support/abort.ts';
 import { withTrace } from '../../../../src/support/trace.ts';

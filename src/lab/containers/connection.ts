@@ -2,7 +2,7 @@
 // request would take much longer than the write itself.
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import type { ContainerProcess } from '../../lab/engine/start-process.ts';
+import type { ContainerProcess } from '../engine/start-process.ts';
 import { orAborted } from '../../support/abort.ts';
 import { seconds } from '../../support/clock.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -46,6 +46,11 @@ export class Connection {
     const turn = this.#lastTurn.then(() => this.#ask(request));
     this.#lastTurn = turn.catch(() => undefined);
     return turn;
+  }
+
+  /** Ends the client without waiting for it. The next request opens a new one. */
+  close(): void {
+    if (this.#client) this.#forget(this.#client);
   }
 
   async #ask(request: string): Promise<string[]> {
