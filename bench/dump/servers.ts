@@ -57,7 +57,7 @@ function ofMysqlFamily(client: string, dumper: string, image: StandInImage): Ser
     image,
     isReady: `${client} -h 127.0.0.1 -e 'SELECT 1'`,
     fill: `${client} shop -e 'CREATE TABLE orders (id int PRIMARY KEY, note text)'
-      seq "$ROWS" | sed "s/.*/(&,repeat(md5(&),6))/" | paste -sd "$(printf ',%.0s' $(seq 9999))\\n" |
+      seq "$ROWS" | sed "s/.*/(&,repeat(hex(& * 2654435761),14))/" | paste -sd "$(printf ',%.0s' $(seq 9999))\\n" |
         sed 's/.*/INSERT INTO orders VALUES &;/' | ${client} shop`,
     formats: { [`${client}.sql`]: { write: `${dumper} shop`, load: `${client} shop` } },
   };
