@@ -6,7 +6,7 @@ import { DUMP_KIND_NAMES, openDump } from '../common/dump-format.ts';
 import { prepareVolume, runInVolume, type ServiceVolume } from '../../lab/containers/volume.ts';
 import { harmlessOfDatabase } from '../../support/redaction/database.ts';
 import { withLoadedServer, writeAof } from './load.ts';
-import { type AppendOnly, settingIn } from './server.ts';
+import { type AppendOnly, appendOnlyIn, settingIn } from './server.ts';
 import { cannotAsk } from '../../support/own-question.ts';
 
 /** What a server calls its files unless it is told otherwise. */
@@ -27,10 +27,16 @@ export const fileNamesIn = (settings: string): Partial<typeof NAMES> =>
 export const modulesIn = (settings: string): string[] =>
   [...settings.matchAll(/(?:^\s*|--)loadmodule["'\s]+([^\s"']+)/gim)].map(([, file = '']) => file);
 
-type Settings = Partial<typeof NAMES & { readonly modules: readonly string[] }>;
+/** Returns which form a server reads, if its command and configuration say so exactly once. */
+export const formIn = (settings: string): AppendOnly | undefined =>
+  settings.match(/(?:^\s*|--)appendonly["'\s]/gim)?.length === 1 ? appendOnlyIn(settings) : undefined;
+
+type Settings = Partial<
+  typeof NAMES & { readonly modules: readonly string[]; readonly reads: AppendOnly | undefined }
+>;
 
 /**
- * Has a server of the service's image load the snapshot and write an AOF, too: the service then finds the keys whether it keeps one or not.
+ * Has a server of the service's image load the snapshot and write an AOF, too, unless the service is known to read the snapshot.
  * @param settings names of its files, where the service has others than usual, and modules besides those that its image loads
  * @param settings.isAof whether the file is an AOF of before version 7, which may begin like a snapshot
  * @throws DrillError `not-loaded` with the server's own reason, `empty-dump`; as `openDump`
@@ -83,7 +89,7 @@ interface Files {
 
 async function loadFiles(
   volume: ServiceVolume,
-  { modules = [], ...names }: Settings,
+  { modules = [], reads, ...names }: Settings,
   { appendonly, path, stream, argv }: Files,
 ) {
   await prepareVolume(volume);
@@ -106,7 +112,7 @@ async function loadFiles(
   await fillDirectory(volume, { path, owner, mode }, stream, argv);
   const objects = await withLoadedServer(volume, files, appendonly, async (client, until) => {
     const databases = Object.entries(await client.info('keyspace'));
-    await (appendonly === 'yes' ? client.send(['SAVE']) : writeAof(client, until));
+    if (reads !== appendonly) await (appendonly === 'yes' ? client.send(['SAVE']) : writeAof(client, until));
     return Object.fromEntries(
       databases.map(([name, fields]) => [`keys in ${name}`, Number(/keys=(\d+)/.exec(fields)?.[1] ?? 0)]),
     );

@@ -4,7 +4,7 @@ import { iterate } from '../../support/backports/collections.ts';
 import { type Alone, lackingIf } from '../alone.ts';
 import { type DumpFromStore, type Dumps, type Loaded, textField } from '../dumps.ts';
 import { called, type FindBackups, foldersWith } from '../find-backups.ts';
-import { fileNamesIn, loadAof, NEEDS_OTHER_SERVER, loadRdb, modulesIn } from './load-rdb.ts';
+import { fileNamesIn, formIn, loadAof, NEEDS_OTHER_SERVER, loadRdb, modulesIn } from './load-rdb.ts';
 import type { Count, Database } from '../database.ts';
 import { readKeys } from './read-keys.ts';
 import { save } from './save.ts';
@@ -62,7 +62,7 @@ async function put(
   readSettings: () => Promise<string>,
 ): Promise<Loaded> {
   const settings = await readSettings();
-  const options = { ...fileNamesIn(settings), modules: modulesIn(settings) };
+  const options = { ...fileNamesIn(settings), modules: modulesIn(settings), reads: formIn(settings) };
   const { keys, counted } = await (stored.kind === 'folder'
     ? loadAof(volume, stored.tar, stored.unpack, options)
     : loadRdb(volume, stored.stream, { ...options, isAof: /\.aof\b[^/]*$/i.test(stored.path) }));
@@ -99,6 +99,16 @@ const aloneOf = (name: 'valkey' | 'redis', usualImage: string): Alone => ({
     [/^redis:6\.3$/, 'redis:6.2'],
     [/^redis:7\.1$/, 'redis:7.2'],
   ],
+  // A server that reads the dump's own form spares the conversion into the other one.
+  service: ({ kind, text }, image) =>
+    /^(?:redis|valkey\/valkey):/.test(image)
+      ? {
+          command: [
+            '--appendonly',
+            kind === 'aof' || /aof-(?:base|preamble)\xc0\x01/.test(text) ? 'yes' : 'no',
+          ],
+        }
+      : {},
   entry: (path) => ({ [name]: path }),
   findLacking: lackingIf(NEEDS_OTHER_SERVER),
   inDirectory: [/^[^/]+\.base\.rdb$/, /^[^/]+\.aof\.manifest$/],
