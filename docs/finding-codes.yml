@@ -158,6 +158,17 @@ backup-data-unused:
 backup-has-no-files:
   - subject: uploads
     text: "uploads: the backup has no files for this restore target"
+backup-inconsistent:
+  - params:
+      database: shop
+      tools: "`pg_dump` or `pg_basebackup`"
+    text: "the backup of database shop has its tables from different moments: a transaction that was committed during the job was restored in one table and not in the other"
+    advice: Back up all tables of the database with one call of `pg_dump` or `pg_basebackup`
+backup-lacks-commit:
+  - params:
+      database: shop
+    text: the backup of database shop lacks a transaction that was committed before the job began
+    advice: If the job reads from a replica, let it wait until the replica has caught up. If it copies an archive of logs, let it switch to a new log first
 backup-overdue:
   - subject: db
     params:
@@ -1285,6 +1296,11 @@ inventory-object-unexpected:
     params:
       kind: networks
     text: "networks: restore_net was not there before"
+job-fails-beside-writes:
+  - params:
+      failure: the backup job in the service "db" exited with code 1
+    text: 'the backup job failed while the drill wrote to the database, and succeeded in a second try without writes: the backup job in the service "db" exited with code 1'
+    advice: Make the job work while the application writes, or let it stop the application first
 job-on-other-node:
   - params:
       mount: volume uploads
@@ -1324,6 +1340,13 @@ line-endings-changed:
       name: function total()
     text: the line endings in function total() in database shop have become CR LF
     advice: "The dump has passed through a terminal: remove `-t` from `docker exec -t`, or add `-T` to `docker compose exec`"
+live-copy:
+  - params:
+      service: db
+      server: Postgres
+      tools: "`pg_dump` or `pg_basebackup`"
+    text: the backup of db is a copy of the files of a running Postgres server, so a restore works only by luck
+    advice: Back it up with `pg_dump` or `pg_basebackup`, or stop the server while the job copies its files
 manager-count-wrong:
   - params:
       expected: 3
@@ -1691,6 +1714,14 @@ only-size-compared:
   - text: "only the size was compared: this backup and the earlier ones have no comparable counts"
 only-sql-data-restored:
   - text: does not apply, because all the restored files and dumps belong to SQL databases
+open-file-copied:
+  - subject: data/app.db
+    text: the backup of data/app.db is a raw copy of a database file that the application had open, so a write during the job can damage it
+    advice: Back up the copy that `sqlite3 <file> .backup` creates, or stop the application during the job
+own-tables-left-out:
+  - params:
+      database: shop
+    text: the backup of database shop leaves out both tables that the drill wrote to during the job
 own-tests-failed:
   - params:
       exitCode: 1
@@ -1851,6 +1882,13 @@ port-not-listening:
     params:
       port: 80
     text: nothing listens on web:80
+possible-live-copy:
+  - params:
+      service: broker
+      server: RabbitMQ
+      tools: "`rabbitmqctl export_definitions`"
+    text: the backup of broker is a copy of the files of a running RabbitMQ server, and the drill can't tell whether the job held its writes
+    advice: Back it up with `rabbitmqctl export_definitions`, or stop the server while the job copies its files
 privileges-lost:
   - params:
       database: database shop
@@ -2445,6 +2483,10 @@ secret-files-may-be-zeroed:
       files: 1
     text: uploads/credentials.json is filled with null bytes, and this older manifest does not say whether production had data there
     advice: Look at the file in production. If it has data, the backup is damaged. If not, update swarm-drill in production, or run the suggested `accept` command
+server-read-only:
+  - params:
+      service: replica
+    text: replica accepted no writes during the job
 server-unreadable:
   - text: "swarm-drill cannot read the data of this server: query it in `expect`"
 service-cannot-read-files:

@@ -12,6 +12,8 @@ export interface DataStore extends Database {
   readonly isUntried?: true;
   /** Whether its makers call a copy of its folder a backup, also while it runs. */
   readonly mayBeCopied?: true;
+  /** Whether a job can stop it while its process keeps running, so that a drill can't see that. */
+  readonly stopsInProcess?: true;
   /** Returns what restores them; undefined unless that was tried with such a server. */
   tool?(service: Described): Tool | undefined;
   /** Returns what its manual says, where nothing was tried. @param backup its path in the store, if it is known */

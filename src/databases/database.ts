@@ -31,6 +31,10 @@ export interface Database {
   readonly isToldByData?: true;
   /** What is in the name or the command of a service that dumps it. */
   readonly dumpedBy?: RegExp;
+  /** The tools that back it up while it runs, if a copy of its files does not. A `DataStore` has `writtenBy` instead. */
+  readonly backupTools?: string;
+  /** Returns a text that changes whenever a client locks the server against writes, as for a copy of its files. */
+  readonly countLocks?: (server: ServiceRef, login: Variables) => Promise<string>;
   /** Set if a drill loads its dumps by itself. */
   readonly dumps?: Dumps;
   /** Set if a drill can test its dump without a compose file. */

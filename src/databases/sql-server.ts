@@ -35,6 +35,8 @@ export interface SqlServer {
   readonly countLine: { readonly sql: string; readonly client: (setting: SettingInShell) => string };
   /** A file by which its data folder is known, relative to that folder. */
   readonly inDataFolder: string;
+  /** The files that its backup protocol adds to a copy of that folder, before and after the server has started on it. */
+  readonly backupLabels?: readonly string[];
 
   /** Returns the user and the database that the image created. @throws DrillError `usage` if it created no database */
   readonly findAccount: (service: NamedService) => Promise<SqlAccount>;

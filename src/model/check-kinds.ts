@@ -155,6 +155,8 @@ export type CheckKind =
   | keyof typeof CHECK_RULES
   | 'baseline-rows'
   | 'baseline-files'
+  | 'one-moment'
+  | 'no-live-copy'
   | 'works-as-before'
   | 'backup-recent'
   | 'files-arrived'

@@ -1,7 +1,9 @@
 // Everything in one database at one time, as items for the exact comparison. Each database's reader fills a `Reading`.
+import type { Client } from '../../lab/containers/connection.ts';
 import type { Item, ItemAspect, ItemKind } from '../../model/item.ts';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { DatabaseObjects } from './contents.ts';
+import type { PairRow, PairScript } from './pair.ts';
 import { RowDigests } from './row-digests.ts';
 
 /** Has one row for each marker of a backup job drill. */
@@ -22,6 +24,9 @@ export interface DataSource {
   writeMarker(database: string, id: string, replaces?: string): Promise<void>;
   /** Deletes the rows of every table, as a wrong `DELETE` would. */
   deleteRows(database: string): Promise<void>;
+  readonly pair: PairScript;
+  /** Starts a client for the requests of `pair`. */
+  startClient(database: string): Promise<Omit<Client, 'name'>>;
   /** Returns undefined if the database does not exist. */
   read(database: string, options: ReadOptions): Promise<Reading | undefined>;
 }
@@ -55,6 +60,8 @@ type Line =
   | readonly ['definition', name: string, printed: string, normalised: string, partOf: readonly string[]]
   | readonly ['privileges', user: string, object: string | null, privileges: readonly string[]]
   | readonly ['marker', id: string]
+  | readonly ['pair', table: string, service: string, counter: number]
+  | readonly ['changes', transactions: number, ofSchema: number]
   | readonly ['error', reason: string, bytes: string];
 
 /** The comparison meets an item before its parts. */
@@ -62,6 +69,9 @@ const ORDER: readonly ItemKind[] = ['table', 'definition', 'counter', 'privilege
 
 export class Reading {
   readonly markers: string[] = [];
+  readonly pair: PairRow[] = [];
+  /** Of a database file: the changes that its header has counted since the file was created. */
+  changes: { readonly transactions: number; readonly ofSchema: number } | undefined;
   /** How many rows the drill has written itself. They are no items. */
   ownRows = 0;
   /** Why the database could not be read to its end. */
@@ -139,6 +149,8 @@ export class Reading {
     else if (line[0] === 'definition') this.addDefinition(line[1], line[2], line[3], line[4]);
     else if (line[0] === 'privileges') this.addPrivileges(line[1], line[2], line[3]);
     else if (line[0] === 'marker') this.markers.push(line[1]);
+    else if (line[0] === 'pair') this.pair.push({ table: line[1], service: line[2], counter: line[3] });
+    else if (line[0] === 'changes') this.changes = { transactions: line[1], ofSchema: line[2] };
     else [, this.error, this.bytes] = line;
   }
 }

@@ -1,6 +1,7 @@
 // The databases and accounts of a MariaDB or MySQL server, for the exact comparison.
 import { forEachLine } from '../../support/for-each-line.ts';
 import { secretDigest } from '../../support/sha256.ts';
+import { PAIR_TABLES } from '../common/pair.ts';
 import { type Account, type DataSource, MARKER_TABLE, Reading, type ReadOptions } from '../common/reading.ts';
 import { unescapePrinted } from '../common/row-source.ts';
 import { advise } from './backup-advice.ts';
@@ -15,6 +16,7 @@ import {
   showObjects,
   toObjects,
 } from './compare/show-create.ts';
+import { pairScript } from './pair.ts';
 import { matchesMariadbHash } from './password-hash.ts';
 import {
   findServer,
@@ -24,6 +26,7 @@ import {
   query,
   runClient,
   SCRIPT_OPTIONS,
+  startClient,
 } from './server.ts';
 import { quoteName, quoteText, SYSTEM_DATABASES } from './sql.ts';
 
@@ -60,6 +63,8 @@ export async function openMariadbData(service: MariadbService): Promise<DataSour
       );
       await query(server, `${SESSION} SET foreign_key_checks = 0; ${statements.join(' ')}`);
     },
+    pair: pairScript(service.service),
+    startClient: (database) => startClient(server, database),
     read: (database, options) => readDatabase(server, database, options),
   };
 }
@@ -118,5 +123,7 @@ function selectData({ kind, name }: ShownObject, rows: string | undefined): stri
   }
   if (kind !== 'TABLE' || rows === undefined) return [];
   if (name === MARKER_TABLE) return [`SELECT concat('["marker", "', id, '"]') ${from};`];
+  if (PAIR_TABLES.some((table) => table === name))
+    return [`SELECT json_array('pair', '${name}', service, counter) ${from};`];
   return [`SELECT ${quoteText(JSON.stringify(['table', name]))};`, `${rows};`];
 }

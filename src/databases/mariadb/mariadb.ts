@@ -4,12 +4,16 @@ import { databaseField, type Dumps, dumpsField } from '../dumps.ts';
 import { MARIADB_ALONE, MYSQL_ALONE } from './alone.ts';
 import { dumpedServerOf } from './dumped-server.ts';
 import { BY_MARIADB_BACKUP, BY_XTRABACKUP } from './physical/backups.ts';
+import { findServer, query } from './server.ts';
 import { MARIADB_SERVER } from './sql-server.ts';
 
 const DUMPS: Omit<Dumps, 'fields'> = {
   family: 'mysql',
   versionIn: (head) => dumpedServerOf(head.toString('latin1')).version,
 };
+
+/** They count `FLUSH TABLES WITH READ LOCK` and `BACKUP STAGE`. */
+const LOCKS = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_flush', 'Com_backup')";
 
 const OF_BOTH = {
   programs: {
@@ -21,6 +25,7 @@ const OF_BOTH = {
   data: /^(?:\/var\/lib\/mysql|\/bitnami\/(?:mysql|mariadb))\/?$/,
   dumpedBy: /mysql|maria|mydumper|xtrabackup/,
   sql: MARIADB_SERVER,
+  countLocks: async (server) => (await query(await findServer(server), LOCKS)).join(),
 } satisfies Partial<Database>;
 
 export const MARIADB = {
@@ -36,6 +41,7 @@ export const MARIADB = {
   dumps: { ...DUMPS, fields: { mariadb: dumpsField, database: databaseField } },
   alone: MARIADB_ALONE,
   physical: [BY_MARIADB_BACKUP],
+  backupTools: '`mariadb-dump --single-transaction` or `mariadb-backup`',
 } as const satisfies Database;
 
 export const MYSQL = {
@@ -51,4 +57,5 @@ export const MYSQL = {
   dumps: { ...DUMPS, fields: { mysql: dumpsField, database: databaseField } },
   alone: MYSQL_ALONE,
   physical: [BY_XTRABACKUP],
+  backupTools: '`mysqldump --single-transaction` or `xtrabackup`',
 } as const satisfies Database;

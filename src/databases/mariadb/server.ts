@@ -9,6 +9,7 @@ import {
   type ServiceTask,
   type TaskExecOptions,
 } from '../../lab/containers/task.ts';
+import type { SqlClient } from '../sql-server.ts';
 import { withoutRows } from './client-error.ts';
 import { readLogins } from './logins.ts';
 
@@ -142,6 +143,14 @@ export async function query(
 ): Promise<string[]> {
   const options = ['--batch', '--skip-column-names', ...SCRIPT_OPTIONS, ...more];
   return (await runClient(server, [server.client, ...options], { input: sql })).split('\n').slice(0, -1);
+}
+
+export async function startClient(server: MariadbServer, database: string): Promise<SqlClient> {
+  const options = ['--batch', '--skip-column-names', '--unbuffered', ...SCRIPT_OPTIONS];
+  const { argv, ...access } = clientCommand(server, [server.client, ...options, `--database=${database}`]);
+  const { node, id } = server.task;
+  const running = await node.engine.containers.startProcess(id, argv, access);
+  return { running, echo: (text) => `SELECT '${text}';` };
 }
 
 /** For statements about what may not exist: they return nothing, and the others go on. */

@@ -3,14 +3,7 @@ import type { ServiceRef } from '../../lab/containers/task.ts';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import { usage } from '../../support/errors.ts';
 import { unescapePrinted } from '../common/row-source.ts';
-import type {
-  AccountState,
-  NamedService,
-  SettingInShell,
-  SqlAccount,
-  SqlClient,
-  SqlServer,
-} from '../sql-server.ts';
+import type { AccountState, NamedService, SettingInShell, SqlAccount, SqlServer } from '../sql-server.ts';
 import { checkMariadb } from './check-integrity.ts';
 import { countLiveMariadb } from './count-live.ts';
 import { countedName, countMariadb } from './counted.ts';
@@ -18,7 +11,7 @@ import { openMariadbData } from './data-source.ts';
 import { loadIntoMariadb } from './load-dump.ts';
 import { queryMariadb } from './query-value.ts';
 import { openMariadbRows } from './row-source.ts';
-import { clientCommand, findServer, query, SCRIPT_OPTIONS } from './server.ts';
+import { findServer, query, startClient } from './server.ts';
 import { SYSTEM_DATABASES } from './sql.ts';
 import { HOW_TO_LET_IN } from './logins.ts';
 
@@ -77,7 +70,7 @@ export const MARIADB_SERVER: SqlServer = {
     name: `${OWN_SCHEMA}_writes`,
     create: `CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}_writes (id varchar(100) PRIMARY KEY) ENGINE = InnoDB;`,
   },
-  startClient,
+  startClient: async (account) => startClient(await findServer(account), account.database),
 };
 
 async function findAccount({ name, ...service }: NamedService): Promise<SqlAccount> {
@@ -93,13 +86,4 @@ async function findAccount({ name, ...service }: NamedService): Promise<SqlAccou
 async function listAccounts(service: ServiceRef): Promise<ReadonlyMap<string, AccountState>> {
   const users = await query(await findServer(service), 'SELECT DISTINCT user FROM mysql.user');
   return new Map(users.map((user) => [unescapePrinted(user), 'ready']));
-}
-
-async function startClient(account: SqlAccount): Promise<SqlClient> {
-  const server = await findServer(account);
-  const options = ['--batch', '--skip-column-names', '--unbuffered', ...SCRIPT_OPTIONS];
-  const { argv, ...access } = clientCommand(server, [server.client, ...options, account.database]);
-  const { node, id } = server.task;
-  const running = await node.engine.containers.startProcess(id, argv, access);
-  return { running, echo: (text) => `SELECT '${text}';` };
 }

@@ -1,6 +1,7 @@
 // MongoDB, from an archive or a folder of mongodump.
 import { COMPRESSED_TAR, COMPRESSION } from '../../support/file-extensions.ts';
 import { posix } from 'node:path';
+import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
 import { COUNT_TIMEOUT, type LiveTable, LOCKED, OVER_BUDGET } from '../common/live-count.ts';
 import { type DataStore, listensToOthers } from '../data-store.ts';
 import { called, foldersWith } from '../find-backups.ts';
@@ -125,6 +126,9 @@ const ARCHIVES = called(
   ),
 );
 
+/** The server also counts `fsyncLock` as `fsync`. */
+const LOCKS = typedCommand(inShell('print(String(admin.serverStatus().metrics.commands.fsync.total));'));
+
 export const MONGODB = {
   name: 'MongoDB',
   kind: 'mongo',
@@ -142,6 +146,8 @@ export const MONGODB = {
     ),
   ],
   writtenBy: 'mongodump',
+  countLocks: ({ swarm, service }, login) =>
+    swarm.execInTask(service, LOCKS.argv, { env: asSettings({ ...LOCKS.env, ...login }) }),
   alone: {
     wrote: ({ text }) => text.startsWith(START_OF_ARCHIVE),
     imageFor({ text }) {

@@ -4,6 +4,7 @@ import { type DataSource, MARKER_TABLE } from '../common/reading.ts';
 import { readDatabase, SETTINGS } from './compare/read-database.ts';
 import { TABLES } from './compare/statements.ts';
 import { listDatabases } from './counted.ts';
+import { pairScript } from './pair.ts';
 import { readAccounts } from './passwords.ts';
 import {
   findServer,
@@ -12,6 +13,7 @@ import {
   psql,
   runClient,
   selectRow,
+  startClient,
 } from './server.ts';
 
 /** The table gets the schema and owner of most other tables, and anyone may read it: whatever dumps them can dump it. */
@@ -46,6 +48,8 @@ export async function openPostgresData(service: PostgresService): Promise<DataSo
     async deleteRows(database) {
       await runClient(server, psql(database), { input: DELETE_ROWS, settings: SETTINGS });
     },
+    pair: pairScript(service.service),
+    startClient: (database) => startClient(server, database),
     read: (database, options) =>
       readDatabase(server, database, options).catch(async (error: unknown) => {
         if ((await listDatabases(server)).includes(database)) throw error;

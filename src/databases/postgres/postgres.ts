@@ -25,6 +25,7 @@ export const POSTGRES = {
   },
   data: /^(?:\/var\/lib\/postgresql|\/bitnami\/postgresql)(?:\/|$)/,
   isToldByData: true,
+  backupTools: '`pg_dump` or `pg_basebackup`',
   dumpedBy: /pg_|postgres|pgsql/,
   dumps: {
     fields: {

@@ -15,6 +15,7 @@ import {
   type TaskExecOptions,
 } from '../../lab/containers/task.ts';
 import { knowNames, knowSecrets } from '../../support/redaction/names.ts';
+import type { SqlClient } from '../sql-server.ts';
 
 /** The service of a Postgres server, and how to connect to it. */
 export interface PostgresService extends ServiceRef {
@@ -202,6 +203,19 @@ export const psql = (database: string): string[] => [
   ...['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1'],
   ...['-d', connectionTo(database)],
 ];
+
+export async function startClient(
+  { task, owner, environment }: PostgresServer,
+  database: string,
+): Promise<SqlClient> {
+  // No notices that a table exists.
+  const env = [...environment, 'PGOPTIONS=-c client_min_messages=warning'];
+  const running = await task.node.engine.containers.startProcess(task.id, psql(database), {
+    user: owner,
+    env,
+  });
+  return { running, echo: (text) => `\\echo ${text}` };
+}
 
 /**
  * Selects one row: SQL expressions by the name that each column gets.

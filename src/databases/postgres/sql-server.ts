@@ -2,14 +2,7 @@
 import type { Readable } from 'node:stream';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { Loaded } from '../dumps.ts';
-import type {
-  LoadingServer,
-  ServerRef,
-  SettingInShell,
-  SqlAccount,
-  SqlClient,
-  SqlServer,
-} from '../sql-server.ts';
+import type { LoadingServer, ServerRef, SettingInShell, SqlServer } from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { countLivePostgres } from './count-live.ts';
 import { countedName, countPostgres } from './counted.ts';
@@ -23,9 +16,9 @@ import { queryPostgres } from './query.ts';
 import { listRoles } from './roles.ts';
 import { openPostgresRows } from './row-source.ts';
 import {
-  connectionTo,
   findServer,
   type PostgresService,
+  startClient,
   withImageAccount,
   HOW_TO_LET_IN,
   VARIABLES,
@@ -61,6 +54,7 @@ export const POSTGRES_SERVER: SqlServer = {
     methods: '`postgresBaseBackup` or `postgresDump`',
   },
   inDataFolder: 'global/pg_control',
+  backupLabels: ['backup_label', 'backup_label.old'],
   countLine: { sql: COUNT_POSTGRES, client: countingClient },
 
   findAccount: ({ swarm, service }) => withImageAccount({ swarm, service }),
@@ -80,7 +74,7 @@ export const POSTGRES_SERVER: SqlServer = {
     name: `${OWN_SCHEMA}.writes`,
     create: `CREATE SCHEMA IF NOT EXISTS ${OWN_SCHEMA}; CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}.writes (id text PRIMARY KEY);`,
   },
-  startClient,
+  startClient: async (account) => startClient(await findServer(account), account.database),
   connectPg,
 };
 
@@ -100,13 +94,4 @@ async function load(
     createsLocales: isAlone,
     createDatabase: database !== created.database,
   });
-}
-
-async function startClient(account: SqlAccount): Promise<SqlClient> {
-  const { task, owner, environment } = await findServer(account);
-  const argv = ['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d', connectionTo(account.database)];
-  // No notices that a table exists.
-  const env = [...environment, 'PGOPTIONS=-c client_min_messages=warning'];
-  const running = await task.node.engine.containers.startProcess(task.id, argv, { user: owner, env });
-  return { running, echo: (text) => `\\echo ${text}` };
 }

@@ -95,3 +95,7 @@ def lines(path, own):
                 yield from read_database(database, own and re.compile(own))
         except sqlite3.Error as error:
             raise ValueError(str(error)) from error
+        # Closing has applied the log.
+        with open(copy, "rb") as file:
+            header = file.read(100)
+        yield dumps(["changes", int.from_bytes(header[24:28]), int.from_bytes(header[40:44])])

@@ -4,6 +4,12 @@ import type { Check, Observation } from '../../model/check.ts';
 import { currentRun } from '../../drill/current-run.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import { baselineChecks, survivorChecks } from '../../pipeline/verify/baseline/job/checks.ts';
+import {
+  liveCopyCheck,
+  oneMomentChecks,
+  rawFileChecks,
+} from '../../pipeline/verify/baseline/job/busy/checks.ts';
+import { findOrigin } from '../../pipeline/verify/baseline/job/busy/watch-servers.ts';
 import { type DataSet, selectData } from '../../pipeline/verify/baseline/job/data-set.ts';
 import { savesInTime } from '../../pipeline/verify/baseline/job/periodic-saves.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
@@ -16,6 +22,7 @@ import { placementChecks } from '../../pipeline/verify/baseline/job/placement/st
 import { managersReachable } from '../../pipeline/verify/baseline/swarm/managers.ts';
 import { readLogins } from '../../pipeline/verify/baseline/stack/logins.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
+import { askOwn } from '../../support/own-question.ts';
 import { step } from '../../support/trace.ts';
 import { joinGroups, type TargetGroup } from './layout.ts';
 import type { AfterDisaster } from './strike.ts';
@@ -39,7 +46,7 @@ export async function compareRecovered(
     : [selectData(backup.data, group, true), selectData(backup.data, group, false)];
   // The last restore of a target counts.
   const arrived = whole?.snapshot ?? merge(groups.map(({ snapshot }) => snapshot));
-  const all = await readAgain(struck);
+  const [all, ofCopies] = await Promise.all([readAgain(struck), checkCopies(struck, arrived)]);
 
   const baseline = { ...backup, data, loses, rewrites };
   const isByRunbook = whole?.stacks.runbook !== undefined;
@@ -48,7 +55,11 @@ export async function compareRecovered(
   // application's start.
   const turn = failure.isOwnRecovery ? undefined : 'after-start';
   const asNow = baselineChecks({ ...baseline, restored: all, hasStarted: true, turn });
-  const restored = asArrived.map((check) => joinReadings(check, asNow));
+  const restored = [
+    ...ofCopies,
+    ...asArrived.map((check) => joinReadings(check, asNow)),
+    ...oneMomentChecks(backup.during, data, arrived),
+  ];
   if (!rest) {
     // The lab has kept each service with its data, so placement is not the cause of any difference.
     const placement = placementChecks(session, recovery.drill.placement);
@@ -74,6 +85,19 @@ export async function compareRecovered(
     checks: [...checkSurvival(struck, group), ...restored, ...survived],
     snapshot: merge([arrived, now]),
   };
+}
+
+/** Returns a check for each server or database file that was restored from a copy of its files. */
+async function checkCopies(
+  { recovery: { session, backup } }: AfterDisaster,
+  restored: Snapshot,
+): Promise<Check[]> {
+  const { during } = backup;
+  const ofServers = during.servers.map(async (server): Promise<Check[]> => {
+    const origin = await askOwn('look at the restored files', () => findOrigin(session, server));
+    return origin === 'other' ? [] : [liveCopyCheck(server, origin, during, restored)];
+  });
+  return [...(await Promise.all(ofServers)).flat(), ...rawFileChecks(during, { ...backup, restored })];
 }
 
 function checkSurvival(

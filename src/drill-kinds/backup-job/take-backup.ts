@@ -9,6 +9,7 @@ import { type ReadDrill, withSources } from '../../pipeline/plan/read-drill.ts';
 import { type FoundBackup, restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
+import type { DuringJob } from '../../pipeline/verify/baseline/job/busy/checks.ts';
 import type { JobPlace } from '../../pipeline/verify/baseline/job/checks.ts';
 import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
 import { findWorking, type Working } from '../../pipeline/verify/application/working/look.ts';
@@ -16,7 +17,7 @@ import { findService } from '../../project/mounts/lookup.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { type Dropped, findDropped } from './dropped.ts';
 import type { JobDrill } from './read-job.ts';
-import { runJobOnce } from './run-once.ts';
+import { runBusyJob } from './run-busy.ts';
 import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
 
 /** The job's backup and the baseline. Both are kept outside the lab, so they survive the loss of every node. */
@@ -30,6 +31,7 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
   readonly working: readonly Working[];
   readonly unseeded: Snapshot;
   readonly before: Snapshot;
+  readonly during: DuringJob;
   readonly after: Snapshot;
 }
 
@@ -51,7 +53,7 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
       { harness: true },
     );
   const beforeJob = await look();
-  const notes = await runJobOnce(drill, seeded);
+  const { notes, during } = await runBusyJob(drill, seeded, before);
   // A script without `set -e` exits with code 0 after a refused upload.
   const orUnserved = (error: unknown): never => {
     throw blameUnserved(error, notes);
@@ -81,6 +83,7 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
     working,
     unseeded: seeded.unseeded ?? before,
     before,
+    during,
     after,
   };
 }

@@ -1,6 +1,7 @@
 // The psql scripts that print rows, counters, markers and effective privileges as `Reading` takes them. They work from Postgres 9.6 on.
 import { FIRST_USER_OBJECT, quoteLiteral } from '../../../support/sql.ts';
 import { MARKER_TABLE, OWN_ROW } from '../../common/reading.ts';
+import { PAIR_TABLES } from '../../common/pair.ts';
 import { DIGITS } from '../../common/row-digests.ts';
 import { RELATION_KINDS } from './catalog-items.ts';
 
@@ -13,6 +14,7 @@ const short = (name: string): string => `regexp_replace(${name}::text, '^public[
 /** Omits what belongs to an extension. */
 const RELATIONS = `(SELECT c.oid, relname, relkind, relowner, relispopulated, nspname, ${short('c.oid::regclass')} AS name
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relpersistence <> 't' AND ${isOfUsers('pg_class', 'c.oid')}) AS r`;
+const PAIR = PAIR_TABLES.map(quoteLiteral).join(', ');
 export const TABLES = `${RELATIONS} WHERE relkind = 'r' AND relname <> '${MARKER_TABLE}'`;
 
 /** By name, since the order of inherited columns may differ after a restore. */
@@ -58,7 +60,8 @@ export const COLUMN_DEFINITIONS = `
     WHERE relkind IN ('r', 'p', 'f');`;
 
 export const MARKERS = `
-  SELECT format($$SELECT json_build_array('marker', id) FROM %s$$, oid::regclass) FROM ${RELATIONS} WHERE relname = '${MARKER_TABLE}' \\gexec`;
+  SELECT format($$SELECT json_build_array('marker', id) FROM %s$$, oid::regclass) FROM ${RELATIONS} WHERE relname = '${MARKER_TABLE}' \\gexec
+  SELECT format($$SELECT json_build_array('pair', %L, service, counter) FROM %s$$, relname, oid::regclass) FROM ${RELATIONS} WHERE relname IN (${PAIR}) \\gexec`;
 
 /** Returns SQL for those of the privileges for which `condition` holds. It calls them `p`. */
 const held = (privileges: string, condition: string): string =>

@@ -1,0 +1,48 @@
+// Copies of the files of servers without SQL. The drill does not write to these.
+import { test } from 'vitest';
+import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
+import { IMAGES } from '../../stores/support/servers.ts';
+import { copyOf, drillWays, expectWays, type Server, TAR } from '../../support/busy-jobs.ts';
+import { writeImageArchive } from '../../support/image-archive.ts';
+import { createJobProject } from '../../support/job-project.ts';
+import { needs } from '../../support/needs.ts';
+
+const project = await createJobProject();
+
+const images = Object.values(IMAGES);
+
+const MONGO: Server = {
+  service: { image: 'mongo:8' },
+  data: '/data/db',
+  seed: {
+    command: `until mongosh --quiet shop --eval 'db.orders.insertOne({}, { writeConcern: { j: true } })'; do sleep 1; done`,
+  },
+};
+const ETCD: Server = {
+  service: { image: 'coreos/etcd:v3.4.16', command: 'etcd --name one --data-dir /etcd-data' },
+  data: '/etcd-data',
+};
+
+const inMongo = (call: string): string => `docker exec $c mongosh --quiet --eval 'db.${call}()'`;
+
+test(
+  'a copy is red unless the job has locked, paused or stopped the server',
+  needs('micromamba'),
+  async () => {
+    const ways = {
+      'mongo-live': copyOf(MONGO, TAR, 'live-copy'),
+      'mongo-locked': copyOf(
+        MONGO,
+        `${inMongo('fsyncLock')}; ${TAR}; ${inMongo('fsyncUnlock')}`,
+        'no-live-copy',
+      ),
+      'etcd-live': copyOf(ETCD, TAR, 'live-copy'),
+      'etcd-paused': copyOf(ETCD, `docker pause $c; ${TAR}; docker unpause $c`, 'no-live-copy'),
+      'etcd-stopped': copyOf(ETCD, `docker stop $c; ${TAR}; docker start $c`, 'no-live-copy'),
+    };
+    const archive = await cached(`test-images/stores@${keyOf(images)}`, (path) =>
+      writeImageArchive(images, path),
+    );
+    expectWays(await drillWays(project, 'stores', ways, { images: archive }), ways);
+  },
+);
