@@ -166,7 +166,7 @@ test('the reference names every export of swarm-drill/workload', () => {
   expect(names.filter((name) => !new RegExp(`\`${name}[\`(]`).test(page))).toEqual([]);
 });
 
-const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: ROOT });
+const pages = globSync(['*.md', 'docs/**/*.md', 'drills/*.md', 'fixtures/*/README.md'], { cwd: ROOT });
 
 /** Anchors of a page's headings, as GitHub makes them. */
 const anchorsOf = (page: string): string[] =>

@@ -59,10 +59,10 @@ test('prints a table with a line for each drill', async () => {
   expect(stdout).toMatch(/single-manager .* 1 +│ 0 .*drills\/single-manager\.drill\.ts/);
 });
 
-test('docs/reference/failures.md has every drill of a failure, and no other', async () => {
+test('drills/README.md has every drill of a failure, and no other', async () => {
   const { stdout } = await swarmDrill('list', '--json', '--reports', 'nowhere');
   const names = (JSON.parse(stdout) as { name: string }[]).map(({ name }) => name);
-  const page = await readFile(join(import.meta.dirname, '../../docs/reference/failures.md'), 'utf8');
+  const page = await readFile(join(import.meta.dirname, '../../drills/README.md'), 'utf8');
   const drills = page.split('\n').flatMap((row) => namesIn(row.split('|')[3] ?? ''));
   const isListed = (name: string): boolean =>
     drills.some((drill) => drill === name || (drill.endsWith('.*') && name.startsWith(drill.slice(0, -1))));
