@@ -54,6 +54,11 @@ export interface LoadOptions {
 /**
  * Loads a dump as plain SQL, of mariadb-dump, mysqldump or another tool, as it is. What can be loaded is loaded, also when the rest fails. The
  * accounts of the server's image keep their passwords.
+ *
+ * It reads text as `utf8mb4`, and accepts rows of up to 1 GiB. Three errors lose no data, and are only warnings:
+ * creating an account that every server has, setting `GTID_PURGED`, and the first line of newer MariaDB dumps in
+ * MySQL's client. It rejects a dump that is truncated, empty, encrypted, in UTF-16 or damaged by a PowerShell pipe, or
+ * that contains an error of `mysqldump`.
  * @throws DrillError `empty-dump`, `no-definer`; the first problem of `loadSql`, with all others in its output; as `findServer`
  */
 export const loadMariadbDump = (

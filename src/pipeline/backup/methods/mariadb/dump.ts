@@ -23,7 +23,13 @@ import { findStaleViews, readReplicaWarnings } from '../../../../databases/maria
 const ACCOUNTS = 'accounts.sql.zst';
 const DATABASE = 'database.sql.zst';
 
-/** Dumps one database and the accounts of its server. Restores into the running, empty server of a fresh service. */
+/**
+ * Dumps one database and the accounts of its server. Restores into the running, empty server of a fresh service.
+ *
+ * It runs the image's `mariadb-dump` or `mysqldump` with `--single-transaction --routines --events --triggers`. A
+ * random root password is read from the container's log. The restore includes the database's character set and
+ * collation, and the accounts' passwords, roles and privileges.
+ */
 export const mariadbDump = (): Method<MariadbService, MariadbService, void> =>
   defineMethod({
     name: 'mariadb dump',

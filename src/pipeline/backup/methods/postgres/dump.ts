@@ -27,7 +27,16 @@ const GLOBALS = 'globals.sql.zst';
 const DEFINITION = 'definition.sql.zst';
 const DATABASE = 'database.dump.zst';
 
-/** Dumps one database and the roles of its server. Restores into the running, empty server of a fresh service. */
+/**
+ * Dumps one database and the roles of its server. Restores into the running, empty server of a fresh service.
+ *
+ * It restores schemas, rows, sequences, extensions, large objects and privileges. Unlike a plain `pg_restore`, it also
+ * restores the database's encoding, locale, owner, comment, connection limit and settings. The new server may have
+ * another `POSTGRES_USER`.
+ *
+ * The restore terminates the database's sessions, and drops it first. It fails on a foreign key or unique index that
+ * the dumped rows violate. You can repeat a restore that failed.
+ */
 export const postgresDump = (): Method<PostgresService, PostgresService, void> =>
   defineMethod({
     name: 'postgres dump',

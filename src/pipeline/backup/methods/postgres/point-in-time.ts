@@ -15,7 +15,12 @@ import type { RestoredWal } from './wal-archive.ts';
 import { readWalCoverage } from './wal/coverage.ts';
 import { type PointInTimeResult, type PointInTimeTarget, replayCommand, replayWal } from './wal/replay.ts';
 
-/** Copies a running server, and recovers it to a point in time with the WAL of `postgresWalArchive`. */
+/**
+ * Copies a running server, and recovers it to a point in time with the WAL of `postgresWalArchive`.
+ *
+ * If the archive's volume survived, recover from it directly: `base.restoreInto({ swarm, node, name: 'shop_db',
+ * archive: 'shop_backup', archivePath: 'wal', wal: [], to: 'latest' })`.
+ */
 export const postgresPointInTime = (): Method<PostgresService, PointInTimeTarget, PointInTimeResult> =>
   defineMethod({
     name: 'postgres point in time',

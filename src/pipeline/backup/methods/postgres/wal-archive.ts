@@ -53,7 +53,13 @@ export interface RestoredWal {
   readonly server: string;
 }
 
-/** Backs up archived WAL. Restores into the volume of the archive; several artifacts may be restored into the same one. */
+/**
+ * Backs up archived WAL. Restores into the volume of the archive; several artifacts may be restored into the same one.
+ *
+ * It closes the current segment and waits until that is archived, so you can recover to any time up to the backup. To
+ * back up only new segments, call `readWalPosition` before one backup, and pass the result as `from` to the next. Pass
+ * all backups to `combineWithWal`: they may overlap, but must have no gap.
+ */
 export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWal> =>
   defineMethod({
     name: 'postgres wal archive',

@@ -19,7 +19,13 @@ const MOVED = 'aof-moved';
 /** A server rewrites its AOF by itself only when it has doubled. */
 const ATTEMPTS = 3;
 
-/** Copies the append-only files of the running server. Restores into the volume that the service is going to use, before it starts. */
+/**
+ * Copies the append-only files of the running server. Restores into the volume that the service is going to use, before
+ * it starts.
+ *
+ * The files can be many times larger than a snapshot. If the server rewrites them during the copy, the method starts
+ * again, at most twice. Otherwise it works like `valkeyRdb`.
+ */
 export const valkeyAof = (): Method<KeyValueService, Volume, LoadedKeys> =>
   defineKeyValueMethod({
     name: 'valkey aof',

@@ -24,7 +24,13 @@ import type { ServerDescription } from '../../../../databases/valkey/server.ts';
 
 const RDB = 'dump.rdb';
 
-/** Has the running server write a snapshot. Restores into the volume that the service is going to use, before it starts. */
+/**
+ * Has the running server write a snapshot. Restores into the volume that the service is going to use, before it starts.
+ *
+ * The restore loads the snapshot into a temporary server without a network, and compares its keys with the counts of
+ * the backup. Keys that have expired since are not restored. The backup warns if `appendonly` was changed on the
+ * running server, because the server would read other files after a restart.
+ */
 export const valkeyRdb = (): Method<KeyValueService, Volume, LoadedKeys> =>
   defineKeyValueMethod({
     name: 'valkey rdb',

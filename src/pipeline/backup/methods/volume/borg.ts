@@ -52,7 +52,16 @@ const ENV = {
   LC_ALL: 'C.UTF-8',
 };
 
-/** Backs a volume up into a borg repository at the vault. */
+/**
+ * Backs a volume up into a borg repository at the vault.
+ *
+ * All volumes of a drill share one repository. Each backup includes the output of `borg key export`, which a restore
+ * imports if the repository has lost its key. Warnings count as failures, except for files that changed or disappeared,
+ * which the report lists. borg waits 20 s for a lock.
+ *
+ * `--append-only` does not prevent `borg delete`, so the vault makes a hard-linked copy of the repository after each
+ * backup, which no client can write to.
+ */
 export const borg = (): VolumeMethod =>
   defineVolumeMethod({
     name: 'borg',

@@ -19,7 +19,15 @@ export interface DockerCpOptions {
   readonly whileStopped?: boolean;
 }
 
-/** Copies a volume with the engine's archive call, as `docker cp -a` does. */
+/**
+ * Copies a volume with the engine's archive call, as `docker cp -a` does.
+ *
+ * If a file shrinks while it is read, `docker cp` exits with code 0 and leaves a truncated archive, which this method
+ * detects. It can't detect a file that grew or disappeared, unless `whileStopped` prevents that.
+ *
+ * By hand, mount the volume at /data in a container that you never start. Back up with `docker cp -a holder:/data -`,
+ * and restore with `docker cp -a - holder:/`. With `holder:/data/.`, the root directory loses its owner, mode and time.
+ */
 export const dockerCp = ({ whileStopped = false }: DockerCpOptions = {}): VolumeMethod =>
   defineVolumeMethod({
     name: whileStopped ? 'docker cp, while stopped' : 'docker cp',

@@ -77,7 +77,23 @@ export interface ResticOptions {
   readonly via?: keyof typeof BACKENDS;
 }
 
-/** Backs a volume up into a restic repository at the vault. `s3` needs a vault with an object store. */
+/**
+ * Backs a volume up into a restic repository at the vault. `s3` needs a vault with an object store.
+ *
+ * All volumes of a drill share one repository. A snapshot with unreadable files (exit code 3) is never restored, unless
+ * they only disappeared during the backup. The method waits 10 s for another client's lock, and never breaks it:
+ * `restic unlock` can't see processes in other containers. It interrupts restic after 30 s without activity, or before
+ * a retry that is more than 15 s away.
+ *
+ * The backup key can only add files, but invalid files are enough to make a repository unusable. With sftp, a restore
+ * therefore reads a copy that the vault made after the backup. A bucket has no such copy, so its owner has to remove
+ * those files.
+ *
+ * With a bucket of your own:
+ * - Pass the credentials in the file that `AWS_SHARED_CREDENTIALS_FILE` names.
+ * - Prevent overwrites with a policy on `If-None-Match`, or with versioning and a key that can't delete versions.
+ * - `Please reduce your request rate` can also mean that the object store is full.
+ */
 export function restic({ via = 'ssh' }: ResticOptions = {}): VolumeMethod {
   const backend = BACKENDS[via];
   return defineVolumeMethod({

@@ -68,7 +68,16 @@ export interface RsyncOptions {
   readonly preserve?: keyof typeof PRESERVE;
 }
 
-/** Copies a volume to the vault with rsync, one snapshot a backup. */
+/**
+ * Copies a volume to the vault with rsync, one snapshot a backup.
+ *
+ * rsync restores a corrupted file without an error, so the vault keeps an encrypted list of each file's metadata and
+ * hash, and a restore verifies every file against it. The report lists files that disappear during the backup. An
+ * unreadable file fails it.
+ *
+ * A completed backup can't be changed. But someone with the backup key can upload a forged file with the size and time
+ * of a real one, and the next backup then keeps the forgery.
+ */
 export function rsync({ preserve = 'basic' }: RsyncOptions = {}): VolumeMethod {
   const { flags, limits } = PRESERVE[preserve];
   return defineVolumeMethod({

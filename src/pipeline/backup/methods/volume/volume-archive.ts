@@ -12,7 +12,13 @@ const FLAGS = ['--directory', PATH, '--xattrs', '--xattrs-include=*', '--acls', 
 /** Of every archive that GNU tar writes. It warns about each socket and exits with 0. */
 export const TAR_LIMITS: readonly Limit[] = [NO_SOCKETS, NO_FLAGS];
 
-/** Archives a volume with GNU tar in a helper container, while services go on using it; keeps everything but sockets and flags. */
+/**
+ * Archives a volume with GNU tar in a helper container, while services go on using it; keeps everything but sockets and
+ * flags.
+ *
+ * If a file grows or disappears during the backup, the report lists it, and the restore does not compare it. Owners are
+ * stored as numbers, because user names differ between images.
+ */
 export const volumeArchive = (): VolumeMethod =>
   defineVolumeMethod({
     name: 'volume archive',

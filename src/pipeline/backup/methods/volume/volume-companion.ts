@@ -41,7 +41,17 @@ const ENVIRONMENT = {
   BACKUP_STOP_DURING_BACKUP_LABEL: 'true',
 };
 
-/** Backs a volume up with offen/docker-volume-backup, which stops the services that carry its label. */
+/**
+ * Backs a volume up with offen/docker-volume-backup, which stops the services that carry its label.
+ *
+ * It stops every service and container with the label, even those that don't use the volume. Put a service's label
+ * under `deploy.labels`: under `labels` it marks the task's container, which Swarm would replace. The backup fails if a
+ * labelled service is global or has exited. If the sidecar is killed, the method starts the services again and reports
+ * that. The node needs disk space for the archive.
+ *
+ * If the image can't be pulled, the lab uses a substitute that loses the same metadata. The substitute has no
+ * schedules, zstd, encryption or remote storage, and refuses to run if a task's container has the label.
+ */
 export const volumeCompanion = (): VolumeMethod =>
   defineVolumeMethod({
     name: 'volume companion',

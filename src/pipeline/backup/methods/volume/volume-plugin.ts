@@ -25,6 +25,8 @@ const SNAPSHOT_LEFT = 'snapshot-left';
 /**
  * Archives a snapshot of a volume. The volume's driver is a plugin that takes the option `snapshot-of` when a volume is created;
  * a restore creates the volume with the same driver.
+ *
+ * If swarm-drill is killed, remove the snapshot yourself. Its name is like `shop_uploads-snapshot-…`.
  */
 export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptions = {}): VolumeMethod =>
   defineVolumeMethod({

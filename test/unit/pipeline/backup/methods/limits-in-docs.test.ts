@@ -1,5 +1,4 @@
-// What a method does not restore is in its section of docs/reference/methods.md, generated from the limits that the method declares. What
-// most methods of volumes have in common is explained once: their sections only name it.
+// What a method does not restore is in its section of docs/reference/methods.md, generated from the limits that the method declares.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -11,26 +10,29 @@ import { groupBy } from '../../../../../src/support/backports/backports.ts';
 type AnyMethod = Pick<Method<never, never, unknown>, 'name' | 'limits'>;
 
 /** A method, and the call that selects it. */
-function variant(name: keyof typeof methods, options?: object): AnyMethod & { call: string } {
+function variant(name: keyof typeof methods, options?: object): AnyMethod & { method: string; call: string } {
   const create = methods[name] as (options?: object) => AnyMethod;
-  return { ...create(options), call: `${name}(${options ? inspect(options) : ''})` };
+  return { ...create(options), method: name, call: `${name}(${options ? inspect(options) : ''})` };
 }
 type Variant = ReturnType<typeof variant>;
 
 /** Every method of a section, once for each option that changes its limits. */
 type Sections = Readonly<Record<string, readonly Variant[]>>;
 
-const VOLUMES: Sections = {
-  'volume-archive': [variant('volumeArchive')],
-  'docker-cp': [variant('dockerCp'), variant('dockerCp', { whileStopped: true })],
-  rsync: [variant('rsync'), variant('rsync', { preserve: 'all' })],
-  restic: [variant('restic'), variant('restic', { via: 's3' })],
-  borg: [variant('borg')],
-  'volume-companion': [variant('volumeCompanion')],
-  'volume-plugin': [variant('volumePlugin'), variant('volumePlugin', { whileStopped: true })],
-};
 const SECTIONS: Sections = {
-  ...VOLUMES,
+  volumes: [
+    variant('volumeArchive'),
+    variant('dockerCp'),
+    variant('dockerCp', { whileStopped: true }),
+    variant('volumeCompanion'),
+    variant('volumePlugin'),
+    variant('volumePlugin', { whileStopped: true }),
+    variant('rsync'),
+    variant('rsync', { preserve: 'all' }),
+    variant('restic'),
+    variant('restic', { via: 's3' }),
+    variant('borg'),
+  ],
   'mariadb-dump': [variant('mariadbDump')],
   'postgres-dump': [variant('postgresDump')],
   'postgres-point-in-time': [
@@ -48,51 +50,20 @@ const SECTIONS: Sections = {
   ],
 };
 
-const limitsOf = (variants: readonly Variant[]): string[] => [
-  ...new Set(variants.flatMap(({ limits }) => limits)),
-];
-
-/** Limits on more than half of the sections about volumes. */
-const SHARED = limitsOf(Object.values(VOLUMES).flat()).filter(
-  (sentence) =>
-    Object.values(VOLUMES).filter((variants) => limitsOf(variants).includes(sentence)).length >
-    Object.keys(VOLUMES).length / 2,
-);
-const SHARED_SECTION = 'often-lost';
-/** What a shared limit is about: its words before the explanation. */
-const subjectOf = (sentence: string): string => sentence.split(/[:,]/)[0] ?? '';
-
-const toList = (sentences: readonly string[]): string =>
-  sentences.map((sentence) => `- ${sentence}`).join('\n');
-
-/** A call without options says so if the section also has that method with options. */
-function labelOf({ call }: Variant, variants: readonly Variant[]): string {
-  const isDefault =
-    call.endsWith('()') && variants.some((other) => other.call.startsWith(`${call.slice(0, -1)}{`));
-  return `\`${call}\`${isDefault ? ' with its default options' : ''}`;
+/** Returns the methods that have the limit. A method is named by its calls if only some of its options have it. */
+function methodsWith(limit: string, variants: readonly Variant[]): string[] {
+  return [...groupBy(variants, ({ method }) => method)].flatMap(([method, all]) => {
+    const limited = all.filter(({ limits }) => limits.includes(limit));
+    return limited.length === all.length ? [method] : limited.map(({ call }) => call);
+  });
 }
 
-/** What no method of the section restores, then what only some of them don't. */
-function listsOf(section: string, variants: readonly Variant[]): string[] {
-  const groups = groupBy(limitsOf(variants), (sentence) =>
-    variants
-      .filter(({ limits }) => limits.includes(sentence))
-      .map((one) => labelOf(one, variants))
-      .join(' or '),
-  );
-  const all = variants.map((one) => labelOf(one, variants)).join(' or ');
-  const opening = groups.has(all) ? 'Also not restored' : 'Not restored';
-  return [...groups]
-    .sort(([a], [b]) => Number(b === all) - Number(a === all))
-    .flatMap(([names, sentences]) => {
-      const shared = section in VOLUMES ? sentences.filter((one) => SHARED.includes(one)) : [];
-      const own = sentences.filter((one) => !shared.includes(one));
-      const links = shared.map((one) => `[${subjectOf(one)}](#${SHARED_SECTION})`).join('; ');
-      return [
-        names === all ? '**Not restored:**' : `**${opening}** by ${names}:`,
-        toList([...own, ...(links === '' ? [] : [links])]),
-      ];
-    });
+/** Returns a list of the limits, or a table if the section has several methods or options. */
+function renderLimits(variants: readonly Variant[]): string {
+  const sentences = [...new Set(variants.flatMap(({ limits }) => limits))];
+  if (variants.length === 1) return `**Not restored:**\n\n${sentences.map((one) => `- ${one}`).join('\n')}`;
+  const rows = sentences.map((one) => `| ${one} | \`${methodsWith(one, variants).join('`, `')}\` |`);
+  return ['| not restored | by |', '| --- | --- |', ...rows].join('\n');
 }
 
 /** From the comment to the next heading: nothing else is written there. */
@@ -102,11 +73,11 @@ test('docs/reference/methods.md lists the limits (npm run docs updates it)', asy
   const file = join(import.meta.dirname, '../../../../../docs/reference/methods.md');
   const text = await readFile(file, 'utf8');
   const sections = [...text.matchAll(GENERATED)].map((match) => match[2]);
-  expect(new Set(sections)).toEqual(new Set([SHARED_SECTION, ...Object.keys(SECTIONS)]));
-  const expected = text.replaceAll(GENERATED, (_, comment: string, section: string) => {
-    const variants = SECTIONS[section];
-    return `${[comment, ...(variants ? listsOf(section, variants) : [toList(SHARED)])].join('\n\n')}\n`;
-  });
+  expect(new Set(sections)).toEqual(new Set(Object.keys(SECTIONS)));
+  const expected = text.replaceAll(
+    GENERATED,
+    (_, comment: string, section: string) => `${comment}\n\n${renderLimits(SECTIONS[section] ?? [])}\n`,
+  );
   await expect(expected).toMatchFileSnapshot(file);
 });
 

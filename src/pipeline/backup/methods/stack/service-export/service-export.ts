@@ -66,7 +66,22 @@ const LIMITS: readonly Limit[] = [
 /** Each is one file of readable JSON. */
 const KINDS = ['services', 'networks', 'configs', 'secrets', 'nodes'] as const;
 
-/** Exports services through the API of the swarm, and creates them again on a fresh swarm. */
+/**
+ * Exports services through the API of the swarm, and creates them again on a fresh swarm.
+ *
+ * The backup consists of `services.json`, `networks.json`, `configs.json`, `secrets.json` and `nodes.json`.
+ *
+ * The restore creates nothing if a secret's value, a node or an external volume is missing, a subnet or a secret's name
+ * is taken, an object or volume exists with another definition, or a service runs a plugin. If Docker refuses an object
+ * later, the error lists what was created: remove that before you try again.
+ *
+ * The restored objects are compared with the export. They may differ in these ways:
+ * - All IDs are new. References are resolved by name.
+ * - A published port that Docker chose becomes a fixed port.
+ * - A network gets a new VXLAN ID if Docker chose the old one and that is in use.
+ * - Nodes that were not `Ready` at the backup get no labels.
+ * - Local networks are not restored, including those behind `--config-from`.
+ */
 export function serviceExport(): Method<Swarm, RebuildTarget, RebuiltServices> {
   return defineMethod({
     name: 'service export',
