@@ -9,8 +9,6 @@ import { blocksOf, walk } from '../support/manual/walk.ts';
 import { globSync } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
-/** Pages with a test of their own, which sets up what their commands need. */
-const ELSEWHERE = ['docs/reference/evidence.md'];
 /** Their project has only the example: its drills would otherwise be part of every later `run`. */
 const ON_EXAMPLE = ['docs/guides/1-first-verdict.md', 'docs/guides/2-backup-job.md'];
 const WALKED = [
@@ -64,7 +62,7 @@ describe('a reader of the manual', needs('restic'), () => {
 
 test('every other command in the manual says why it is not run', () => {
   const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: ROOT });
-  const others = pages.filter((page) => ![...ON_EXAMPLE, ...WALKED, ...ELSEWHERE].includes(page));
+  const others = pages.filter((page) => ![...ON_EXAMPLE, ...WALKED].includes(page));
   const open = others.flatMap((page) =>
     blocksOf(page).flatMap(({ language, text, notRun }) =>
       language === 'sh' && notRun === undefined ? `${page}: ${text}` : [],

@@ -33,7 +33,7 @@ export const RARELY: Readonly<Record<string, string>> = {
     'starts borg some hundred times; `own-backup-lab` restores from borg for each change',
   'programs/store/missing-tools': 'is about machines without a tool',
   'programs/time-stamp-token': 'reads a format that is fixed, with certificates from OpenSSL',
-  'programs/verify-by-hand': 'follows a page about a format that is fixed',
+  'programs/verify-by-hand': 'runs a script for a format that is fixed',
   'programs/verify-flips': 'flips random bits; `attacks.test.ts` changes each kind of file',
   'unit/pipeline/verify/trends/figures': 'simulates years of nights for the figures in the manual',
   'unit/swarm-backup/file/file': 'derives keys from passphrases, for a format that is fixed',
