@@ -169,6 +169,12 @@ backup-lacks-commit:
       database: shop
     text: the backup of database shop lacks a transaction that was committed before the job began
     advice: If the job reads from a replica, let it wait until the replica has caught up. If it copies an archive of logs, let it switch to a new log first
+backup-on-lost-node:
+  - params:
+      address: backups
+      place: a local volume
+    text: "the failure destroys the backup too: the job writes to backups, which is a local volume"
+    advice: "Let the job write to another machine. If something else copies the backup away, name it in the drill file: `copied-away: <what, and where to>`"
 backup-overdue:
   - subject: db
     params:
@@ -204,6 +210,12 @@ baseline-unreadable:
   - params:
       error: it changed during every attempt to copy it
     text: "the baseline could not be read: it changed during every attempt to copy it"
+changes-not-backed-up:
+  - subject: uploads
+    params:
+      lacks: changed
+    text: "the backup job skips changed files: the second night's backup of uploads lacks a changed marker"
+    advice: Remove options such as `--ignore-existing`, `--existing` or `cp -n` from the job
 check-could-not-ask:
   - params:
       error: "the drill could not make this check: permission denied"
@@ -568,6 +580,12 @@ dump-roles-created:
         - authenticated
     text: "the dump names roles that it does not create, so the drill created them without login: anon, authenticated"
     advice: Create these roles before a real restore, or back them up with the dump
+earlier-backup-in-pieces:
+  - subject: uploads
+    params:
+      path: /uploads
+    text: the storage still has the files of the last good backup of uploads, but as increments that swarm-drill cannot apply to /uploads
+    advice: "Test that restore by hand, and add `{ name: noticed-late, skip: <reason> }` to `disaster`"
 earlier-backup-unusable:
   - subject: uploads
     params:
@@ -699,6 +717,19 @@ expectations-pass-without-data:
         line: '- { http: ":8080/TODO-page", contains: TODO-text }'
     text: all 3 expectations also pass without any data, so nothing shows that the application can use the restored data
     advice: 'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }'
+failed-job-lost-backup:
+  - subject: db
+    params:
+      path: /shop.sql.gz
+    text: the failed backup job overwrote or deleted the last good backup of db (/shop.sql.gz)
+    advice: Stop the job at the first error (`set -eu -o pipefail`), write each backup under a new name, and delete old backups only after the new one is complete
+failure-hidden:
+  - params:
+      servers:
+        - db
+      error: "db: /shop.sql.gz: the dump is empty"
+    text: "the backup job exited with code 0 although db refused its connections, so nobody would notice the bad backup: db: /shop.sql.gz: the dump is empty"
+    advice: Stop the job at the first error (`set -eu -o pipefail`), write each backup under a new name, and delete old backups only after the new one is complete
 fewer-files-of-owner:
   - subject: uploads
     params:
@@ -1022,6 +1053,10 @@ files-smaller-than-production:
       files: 420
       bytes: 8400000
     text: 420 files (8.4 MB) in uploads/avatars are smaller than in production
+first-night-only:
+  - subject: db
+    text: "the backup job works only once: after its second night, the newest backup of db still has the data of the first night"
+    advice: Check that the job replaces an existing file (`gzip -f`), that it stops at an error (`set -e`), and that its retention rule keeps the newest backup of each part
 folder-gone:
   - subject: uploads
     params:
@@ -1174,6 +1209,11 @@ identity-missing:
 identity-unexpected:
   - subject: node w2
     text: "identity: node w2 was not there before"
+increment-not-applied:
+  - params:
+      error: archive 2027-01-06.tar is incremental
+    text: "the second night's backup is an increment, which swarm-drill cannot apply: archive 2027-01-06.tar is incremental"
+    advice: "Restore it with a `runbook`, or add `nights: 1` to the drill file to test only the full backup"
 integrity-amcheck-unavailable:
   - params:
       tables:
@@ -1301,6 +1341,11 @@ job-fails-beside-writes:
       failure: the backup job in the service "db" exited with code 1
     text: 'the backup job failed while the drill wrote to the database, and succeeded in a second try without writes: the backup job in the service "db" exited with code 1'
     advice: Make the job work while the application writes, or let it stop the application first
+job-needs-no-connection:
+  - params:
+      servers:
+        - db
+    text: "this failure does not apply: the job made a complete backup although db refused connections"
 job-on-other-node:
   - params:
       mount: volume uploads
@@ -1592,6 +1637,12 @@ no-database-password-to-test:
   - text: no service has a password in its variables or secrets for an account whose hash the drill can read
 no-directory-with-daily-files:
   - text: this check applies only to directories that get new files almost every day, and the drill found no such directory in this backup
+no-earlier-backup:
+  - subject: db
+    params:
+      path: /shop.sql.gz
+    text: "the backup job keeps no earlier backup of db: one run after the damage overwrote or deleted the last good one (/shop.sql.gz)"
+    advice: "Keep several backups: put the date in their names, or use `rsync --link-dest`, restic or borg. If the storage keeps versions itself, add `{ name: noticed-late, skip: <reason> }` to `disaster`"
 no-earlier-counts:
   - text: the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet
 no-file-read-in-time:
@@ -1683,6 +1734,13 @@ nodes-not-recovered:
         - manager-3
     text: the recovery neither started nor replaced manager-2, manager-3
     advice: In `recover`, call `app.replaceNodes()` for destroyed nodes, and `undo()` of the disaster for stopped ones
+not-aged:
+  - params:
+      unaged:
+        - the date in /mnt/backups/last-run
+      error: the backup job backup.sh exited with code 1
+    text: "the lab could not age the date in /mnt/backups/last-run, so the job may have taken two nights for one: the backup job backup.sh exited with code 1"
+    advice: "If the job cannot run twice in the lab, add `nights: 1` to the drill file"
 not-in-baseline:
   - text: it did not exist before the backup job
 not-restarted:
@@ -1698,6 +1756,12 @@ not-restarted:
       isProject: false
     text: db did not start again, because it has no restart policy that starts it (deploy/shop.yml, line 3)
     advice: In the service db, set `deploy.restart_policy.condition` to `any`, or remove it
+not-written-again:
+  - subject: db
+    params:
+      path: /shop.sql.gz
+    text: the second run of the backup job did not write /shop.sql.gz again, and no marker shows whether db would get a new backup after a change
+    advice: "Check that the job replaces an existing file. If it skips unchanged data on purpose, add `nights: 1` to the drill file"
 nothing-to-compare:
   - text: there was nothing to compare
 older-backups-gone:
@@ -1707,6 +1771,8 @@ older-backups-gone:
       now: 1
       because: 30 disappeared; the oldest backup is now from 2026-12-21
     text: "older backups (db): the repository went from 30 backups to 1 (30 disappeared; the oldest backup is now from 2026-12-21)"
+one-night-only:
+  - text: "the job ran only once (`nights: 1`), so the drill did not test that it works again"
 only-one-manager:
   - subject: m1
     text: "m1: is the only manager"
@@ -2134,6 +2200,12 @@ referenced-files-missing:
       missingFiles: 1
       referencedFiles: 120
     text: "1 of 120 files referenced by column attachment.uuid is missing from the restored data: production may lack them, too"
+removed-data-returns:
+  - params:
+      subjects:
+        - uploads
+    text: data that was deleted between the two nights is restored with uploads
+    advice: If deleted data must stay deleted, let the job write each backup to a new directory
 replaced-manager-in-quorum:
   - subject: m3
     params:
@@ -2476,6 +2548,16 @@ saves-too-rarely:
       rpo: 300
     text: sessions saves a single change only after 1 h, so a crash loses more than the RPO of 5 min (deploy/shop.yml, line 20)
     advice: Start the server with `--appendonly yes`, or shorten its `save` intervals
+second-night-failed:
+  - params:
+      error: the backup job backup.sh exited with code 1
+    text: "the backup job works only once: on its second night, the backup job backup.sh exited with code 1"
+    advice: "Let the job cope with what its earlier runs have left: give each backup the date in its name, or replace the old file"
+second-night-lost-backup:
+  - params:
+      error: "db: no /shop-*.sql in directory /mnt/backups"
+    text: "the second run of the backup job left no usable backup, although the first one did: db: no /shop-*.sql in directory /mnt/backups"
+    advice: Check the job's retention rule, and what it does if a backup already exists
 secret-files-may-be-zeroed:
   - subject: uploads
     params:
@@ -2655,6 +2737,16 @@ started-on-empty-volume:
       isBackup: false
     text: "db has no placement constraint that keeps it with its data: Swarm started it on worker-1 with an empty volume data, while the data is on manager-1 (deploy/shop.yml, line 3)"
     advice: "Add a placement constraint that only one node meets to the service db (deploy/shop.yml, line 3), such as `deploy: { placement: { constraints: [node.labels.data == true] } }`, and give that label to the node that has the data (here manager-1)"
+storage-assumed-to-survive:
+  - params:
+      addresses:
+        - /mnt/backups
+    text: the drill assumes that /mnt/backups survives the loss of the machine, as a network share does
+  - params:
+      addresses:
+        - backups
+      reason: rclone copies it to the office
+    text: "the drill assumes that backups survives the loss of the machine, because the drill file says: rclone copies it to the office"
 subnet-outside-pool:
   - params:
       leader: m1

@@ -80,6 +80,8 @@ export interface EmbeddedDatabase {
    * which yields what a `Reading` takes, and raises `ValueError` if the file is unreadable. `own` is as in `ReadOptions`.
    */
   digestModule(): string;
+  /** Returns a Python program that changes files in use, with the arguments `mark <id> <id to remove> <file>…` or `delete-rows <file>…`. */
+  changeProgram(): string;
   readonly advise: Advise;
   /** @param path relative to the volume */
   openRows(volume: Volume, path: string): RowSource;

@@ -1,4 +1,4 @@
-// The phases of a drill of a user's own backup job: seed, run the job, keep writing, cause a failure, recover, compare.
+// The phases of a drill of a user's own backup job: seed, run the job on two nights, keep writing, cause a failure, recover, compare.
 import { utcNow } from '../support/clock.ts';
 import { step } from '../support/trace.ts';
 import type { Site } from '../lab/swarm/site.ts';
@@ -40,13 +40,14 @@ async function runUntilDisaster(run: RunContext<JobPlan>) {
 
   enterPhase(run, 'seed');
   const seeded = await plan.deploy(swarm, run.scope);
+  await recordTopology(run, swarm, 'before');
+
+  enterPhase(run, 'backup');
+  await plan.runFirstNight(seeded);
   const app = { write: (id: string) => plan.write(seeded, id) };
   const marker = await step('write a marker into each volume and database', () =>
     writer.write(app, 'before'),
   );
-  await recordTopology(run, swarm, 'before');
-
-  enterPhase(run, 'backup');
   const backup = await plan.runJob(seeded, marker);
 
   enterPhase(run, 'drift');

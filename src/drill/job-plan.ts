@@ -21,6 +21,8 @@ export interface JobPlan<S = unknown, B = unknown, R extends OnSwarm = OnSwarm> 
   deploy(swarm: Swarm, scope: Scope): Promise<S>;
   /** Writes a marker into every volume and database. */
   write(seeded: S, id: string): Promise<void>;
+  /** Runs the backup job a first time, and lets a day pass. */
+  runFirstNight(seeded: S): Promise<void>;
   /**
    * Runs the backup job, and records the baseline before and after it.
    * @param marker the last one that the backup must contain

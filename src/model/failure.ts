@@ -4,7 +4,7 @@ import type { Fact } from './fact.ts';
 
 const SkippedFailure = z.object({
   name: z.string().describe('as in `disaster`, with its node or restore target if it has one'),
-  reason: z.string().describe('why it does not apply to this application'),
+  reason: z.string().describe('why it does not apply to this application, or why the drill file skips it'),
   line: z.string().optional().describe('the line of the drill file that would make it apply'),
 });
 export type SkippedFailure = Fact<typeof SkippedFailure>;
@@ -12,6 +12,6 @@ export type SkippedFailure = Fact<typeof SkippedFailure>;
 export const DisasterFact = z.object({
   name: z.string().describe('as in `disaster`, such as `power-cut`'),
   notTested: z.string().optional().describe('what the lab cannot simulate of this failure, as a sentence'),
-  skipped: z.array(SkippedFailure).optional().describe('the failures that `disaster: all` leaves out'),
+  skipped: z.array(SkippedFailure).optional().describe('the failures that `disaster` leaves out'),
 });
 export type DisasterFact = Fact<typeof DisasterFact>;

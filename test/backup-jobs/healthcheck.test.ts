@@ -27,6 +27,7 @@ test('`seed` waits for a service that migrates, but not for one that is unhealth
     seed: [{ in: 'web', command: 'cp /etc/passwd /data/orders/first' }],
     backup: { in: 'web', command: 'cp -a /data /backups/monday' },
     from: { directory: 'backups' },
+    'copied-away': 'only a test',
     restore: { data: { files: '/monday' } },
   });
   const { all, durationMs } = await execa(process.execPath, [MAIN, 'run'], {
@@ -58,6 +59,7 @@ test('`tests` waits for a restored service that is still starting', async () => 
     seed: [{ in: 'web', command: 'cp /etc/passwd /data/first' }],
     backup: { in: 'web', command: 'cp -a /data /backups/monday' },
     from: { directory: 'backups' },
+    'copied-away': 'only a test',
     restore: { data: { files: '/monday' } },
     tests: { in: 'web', command: 'test -e /ready' },
   });

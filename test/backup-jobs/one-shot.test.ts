@@ -34,6 +34,7 @@ beforeAll(async () => {
     stack: { shop: '../shop.yml' },
     seed: [{ in: 'web', command: 'install -o 33 -m 600 /etc/passwd /data/order' }],
     from: { directory: 'backups' },
+    'copied-away': 'only a test',
     restore: { data: { files: '/latest' } },
   };
   // `latest` resolves only if both nodes run it.

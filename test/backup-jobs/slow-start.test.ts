@@ -19,6 +19,7 @@ async function drill(start: keyof typeof STARTS, fields: object, ...flags: strin
     seed: [{ in: 'web', command: `echo '${STARTS[start]}' >/media/start` }],
     backup: { in: 'web', command: 'cp -a /media /backups/monday' },
     from: { directory: 'backups' },
+    'copied-away': 'only a test',
     restore: { media: { files: '/monday' } },
     ...fields,
   });

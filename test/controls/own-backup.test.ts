@@ -88,9 +88,42 @@ async function incompleteJob(): Promise<string> {
     seed: [{ in: 'db', sql: '../seed.sql' }],
     backup: { in: 'db', command: 'pg_dump -U shop --exclude-table-data=orders -f /backups/shop.sql' },
     from: { directory: 'cache' },
+    'copied-away': 'only a test',
     restore: { db: { postgres: '/shop.sql' } },
     expect: [],
   });
+}
+
+/** It never replaces its first dump, which is on the disk of the node. */
+function firstNightOnly(): Promise<string> {
+  return drillOf(
+    'once',
+    { db: { ...db, volumes: [...db.volumes, 'cache:/backups'] } },
+    {
+      seed: [{ in: 'db', sql: '../seed.sql' }],
+      backup: { in: 'db', command: 'test -e /backups/shop.sql || pg_dump -U shop -f /backups/shop.sql' },
+      from: { directory: 'cache' },
+      restore: { db: { postgres: '/shop.sql' } },
+      expect: [],
+    },
+  );
+}
+
+/** If pg_dump fails, it stores the dump of the night before. */
+function hidingFailure(): Promise<string> {
+  const command = 'cd /tmp; pg_dump -U shop -f new.sql && mv new.sql shop.sql; cp shop.sql /backups/';
+  return drillOf(
+    'hiding',
+    { db: { ...db, volumes: [...db.volumes, 'cache:/backups'] } },
+    {
+      seed: [{ in: 'db', sql: '../seed.sql' }],
+      backup: { in: 'db', command },
+      from: { directory: 'cache' },
+      restore: { db: { postgres: '/shop.sql' } },
+      disaster: 'backup-fails',
+      expect: [],
+    },
+  );
 }
 
 /** The page works until the service starts again, on its restored data. */
@@ -108,6 +141,7 @@ function relapsing(): Promise<string> {
       seed: [{ in: 'web', command: 'echo a >/uploads/a.txt' }],
       backup: { in: 'web', command: 'cp -a /uploads /backups/' },
       from: { directory: 'cache' },
+      'copied-away': 'only a test',
       restore: { uploads: { files: '/uploads' } },
       expect: [],
     },
@@ -326,6 +360,27 @@ const CONTROLS: readonly Control[] = [
     'the backup job excludes the rows of a table',
     'fail',
     { code: 'rows-lost', params: { table: 'orders' } },
+  ],
+  [
+    'second-night',
+    'once',
+    'the backup job never replaces its first dump',
+    'fail',
+    { code: 'first-night-only' },
+  ],
+  [
+    'storage-survives',
+    'once',
+    'the backup job writes to a local volume',
+    'fail',
+    { code: 'backup-on-lost-node' },
+  ],
+  [
+    'failure-shows',
+    'hiding.backup-fails',
+    'the backup job ignores that its dump has failed',
+    'fail',
+    { code: 'failure-hidden' },
   ],
   [
     'works-as-before',
@@ -643,6 +698,8 @@ describe("the checks of a user's own backup", needs('root'), () => {
       pruned: await pruned(),
       job: await incompleteJob(),
       relapsing: await relapsing(),
+      once: await firstNightOnly(),
+      'hiding.backup-fails': await hidingFailure(),
     };
     const job = setInterval(grow, 1000);
     reports = await runDrills(drills).finally(() => clearInterval(job));

@@ -16,6 +16,8 @@ const RESTORED = {
   'example.quorum-lost': [],
   'example.node-cut-off': [],
   'example.stack-removed': [],
+  'example.backup-fails': ['db', 'uploads'],
+  'example.noticed-late': ['db', 'uploads'],
 };
 
 test('the example recovers from every failure, and restores only what is lost', async () => {

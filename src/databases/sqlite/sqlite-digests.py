@@ -14,6 +14,7 @@ from json import dumps
 MAGIC = b"SQLite format 3\0"
 SUFFIXES = ("-wal", "-shm", "-journal")
 COPY_SECONDS = 10
+MARKER_TABLE = "swarm_drill_markers"
 
 
 def state(path):
@@ -79,6 +80,8 @@ def read_database(database, own):
         if name == "sqlite_sequence":
             for owner, value in database.execute("SELECT name, max(CAST(seq AS INTEGER)) FROM sqlite_sequence WHERE seq > 0 GROUP BY 1"):
                 yield dumps(["counter", f"sequence of {owner}", str(value), f"table {owner}"])
+        elif name == MARKER_TABLE:
+            yield from (dumps(["marker", one]) for (one,) in database.execute(f"SELECT id FROM {MARKER_TABLE}"))
         elif not name.startswith("sqlite_"):
             yield define(f"{kind} {name}", sql) if name == table else define(f"{kind} {name} of {table}", sql, [f"table {table}"])
             # A virtual table has no page: its rows are in shadow tables.

@@ -20,6 +20,7 @@ export const SQLITE = {
   isDump: ({ head }) => head.toString('latin1').startsWith('PRAGMA foreign_keys=OFF;'),
   openRows: openSqliteRows,
   digestModule: () => readFileSync(join(import.meta.dirname, 'sqlite-digests.py'), 'utf8'),
+  changeProgram: () => readFileSync(join(import.meta.dirname, 'sqlite-changes.py'), 'utf8'),
   advise,
   dumps: {
     fields: {

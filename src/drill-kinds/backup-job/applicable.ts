@@ -2,10 +2,13 @@
 import type { SkippedFailure } from '../../model/failure.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import type { FailureName } from '../../project/drill-file/failure-fields.ts';
+import { selectServers } from '../../pipeline/verify/baseline/job/select-data.ts';
+import { backupFails } from './failures/backup-fails.ts';
 import { dataNodeLost } from './failures/data-node-lost.ts';
 import type { Failure } from './failures/failure.ts';
 import { managersLost } from './failures/managers-lost.ts';
 import { nodeCutOff } from './failures/node-cut-off.ts';
+import { noticedLate } from './failures/noticed-late.ts';
 import { powerCut } from './failures/power-cut.ts';
 import { stackRemoved } from './failures/stack-removed.ts';
 import { totalLoss } from './failures/total-loss.ts';
@@ -22,12 +25,15 @@ export interface FailureCase {
   readonly failure: Failure;
   /** Whether it kills the services without warning. */
   readonly isCrash?: true;
+  /** Whether it tests a later run of the job. Like a total loss, it ends with a restore on new nodes. */
+  readonly isOfJob?: true;
 }
 
 export type Applicable = readonly FailureCase[] | Omit<SkippedFailure, 'name'>;
 
 const NO_SWARM = { reason: 'a Compose project runs on one machine' };
 const NO_DATA = { reason: 'no node has data on its disk' };
+const ONE_NIGHT = { reason: 'the drill runs the job only once', line: 'nights: 2' };
 const BY_RUNBOOK = {
   reason: 'a runbook restores everything on empty nodes, and this failure needs only some targets',
 };
@@ -82,6 +88,18 @@ export const CASES: Readonly<Record<FailureName, (drill: JobDrill) => Applicable
       },
     ];
   },
+
+  'backup-fails'({ read, declarations }) {
+    if (read.drill.nights === 1) return ONE_NIGHT;
+    return selectServers(read, declarations.targets).length === 0
+      ? { reason: 'the application has no database server' }
+      : [{ label: "refusal of the backup job's connections", failure: backupFails, isOfJob: true }];
+  },
+
+  'noticed-late': ({ read }) =>
+    read.drill.nights === 1
+      ? ONE_NIGHT
+      : [{ label: 'data loss that is noticed after the next backup', failure: noticedLate, isOfJob: true }],
 };
 
 /** Always suggests three managers, so that one line in the drill file enables every node failure. */

@@ -20,6 +20,7 @@ import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { awaitHealthchecks } from '../../pipeline/deploy/healthchecks.ts';
 import { type DataSet, findDataSet } from '../../pipeline/verify/baseline/job/data-set.ts';
 import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import { Calendar } from './nights/calendar.ts';
 import type { JobDrill } from './read-job.ts';
 import { registerSecrets } from '../../pipeline/backup/job/secrets.ts';
 import { awaitApplication } from './services.ts';
@@ -28,6 +29,7 @@ import { type OpenStorage, openStorage } from '../../pipeline/backup/storage/ope
 export interface Seeded {
   readonly session: Session;
   readonly storage: OpenStorage;
+  readonly calendar: Calendar;
   readonly data: DataSet;
   /** The data that the application had created before the fixtures were loaded. Undefined without `seed`. */
   readonly unseeded: Snapshot | undefined;
@@ -67,7 +69,8 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   await drill.seed?.(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
   const data = await step('list the volumes and databases', () => findDataSet(session, drill.declarations));
   const canStart = (key: string): Before => (started.has(key) ? 'works' : 'fails');
-  return { session, storage, data, unseeded, ...ofStart, directory: folder.path, canStart };
+  const calendar = new Calendar(drill, session, storage);
+  return { session, storage, calendar, data, unseeded, ...ofStart, directory: folder.path, canStart };
 }
 
 /** Deploys the stacks, and waits for them. `started` has a key for each running service and each open port. */

@@ -9,6 +9,10 @@ import { homeOf } from '../../pipeline/deploy/session.ts';
 import type { Names } from '../../pipeline/destroy/objects.ts';
 import type { Targets } from '../../pipeline/destroy/targets.ts';
 import { minutes } from '../../support/clock.ts';
+import { step } from '../../support/trace.ts';
+import { runFailingNight } from './nights/failing-night.ts';
+import { requireLeft, tryJob } from './nights/later-night.ts';
+import { ruinData } from './nights/ruin-data.ts';
 import { groupsOf, joinGroups, targetsOnDisks } from './layout.ts';
 import type { Recovery } from './recovery/recovery.ts';
 import { removeData, removeStacks } from './remove-data.ts';
@@ -73,6 +77,36 @@ export class DrilledApp extends RunningApp {
   /** A disaster: runs `docker stack rm` or `docker compose down` for everything that the drill has deployed. */
   removeStacks(): Promise<Aftermath<unknown>> {
     return removeStacks(this.#recovery.session);
+  }
+
+  /**
+   * Runs the backup job again, a day later. `restore` then needs the backup from before the disaster to be
+   * still in the storage. Call it before any node is destroyed.
+   * @returns whether the job exited with code 0
+   * @throws DrillError a finding if the job has overwritten or deleted that backup
+   */
+  async runBackupJob(): Promise<boolean> {
+    const { night } = this.#recovery;
+    const points = await night.seeded.calendar.advance(1);
+    const began = Date.now();
+    const hasSucceeded = await tryJob(night);
+    this.#recovery.backup = await requireLeft(night, { points, began });
+    return hasSucceeded;
+  }
+
+  /** @internal For a command that may have changed the storage, as the job does. */
+  async checkStorage(): Promise<void> {
+    this.#recovery.backup = await requireLeft(this.#recovery.night, { points: new Map(), began: Infinity });
+  }
+
+  /** @internal Runs the job while the database servers refuse connections. */
+  async runFailingJob(): Promise<void> {
+    this.#recovery.backup = await runFailingNight(this.#recovery.night);
+  }
+
+  /** @internal */
+  ruinData(): Promise<void> {
+    return step('overwrite all files, and delete all rows', () => ruinData(this.#recovery.night));
   }
 
   /**

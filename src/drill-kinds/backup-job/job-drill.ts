@@ -25,11 +25,13 @@ import { scopeOf } from '../../pipeline/plan/scope.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 import { writeMarker } from '../../pipeline/verify/baseline/job/markers.ts';
 import { deploySeeded, type Seeded } from './deploy-seeded.ts';
+import { blameExitCode } from './nights/failing-night.ts';
+import { excuseIncrement, explainSecondNight, runFirstNight } from './nights/first-night.ts';
 import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
 import { explainFailedRecovery, finishRecovery } from './recovery/finish.ts';
 import { type OwnFailure, type PlannedFailure, selectFailures } from './select-failures.ts';
 import { strike, type AfterDisaster } from './strike.ts';
-import { copyIn, takeBackup, type TakenBackup } from './take-backup.ts';
+import { copyIn, NIGHTS, takeBackup, type TakenBackup } from './take-backup.ts';
 import { type Verify, verifyJob } from './verify-job.ts';
 
 /** The options that only `backupDrill()` has, and a YAML drill file lacks. */
@@ -84,7 +86,8 @@ function planOf(
 ): JobPlan<Seeded, TakenBackup, AfterDisaster> {
   const { read, storage, job } = drill;
   const conditions = describeConditions(read);
-  let copy = NOWHERE;
+  const hasFirstNight = read.drill.nights !== 1;
+  let directory = NOWHERE;
   return {
     kind: 'backup-job',
     ...conditions,
@@ -92,24 +95,36 @@ function planOf(
     topology: { ...conditions.topology, ...(limitedDisks && { limitedDisks }) },
     objectives: { ...conditions.objectives, ...failure.objectives },
     images: [...new Set([...job.images, ...conditions.images, ...orchestratorOf(read).images])],
-    inOwnWords: (message) => pointToJobOutput(conditions.inOwnWords(storage.reword(message, copy))),
+    inOwnWords: (message) =>
+      pointToJobOutput(
+        conditions.inOwnWords(
+          NIGHTS.reduce((text, night) => storage.reword(text, copyIn(directory, night)), message),
+        ),
+      ),
 
     // Before any node starts.
     ofMachine: async () => storage.machineNeeds(await findMachineNeeds(read.drill, read.base, read.stacks)),
 
     deploy: (swarm, scope) => deploySeeded(drill, swarm, scope),
     write: ({ session, data }, id) => writeMarker(session, data, id),
-    runJob(seeded, marker) {
-      copy = copyIn(seeded.directory);
-      return takeBackup(drill, seeded, marker);
+    async runFirstNight(seeded) {
+      ({ directory } = seeded);
+      if (hasFirstNight) await runFirstNight(drill, seeded);
     },
+    runJob: (seeded, marker) =>
+      takeBackup(drill, seeded, marker).catch(async (error: unknown) => {
+        throw hasFirstNight ? await explainSecondNight(drill, seeded, error) : error;
+      }),
 
     cause: (seeded, backup, context) => strike(failure, { drill, seeded, backup, ...context }),
     async recover({ app, aftermath, recovery }) {
       try {
         await failure.failure.recover(app, aftermath);
       } catch (error) {
-        await explainFailedRecovery(recovery, error);
+        await explainFailedRecovery(
+          recovery,
+          blameExitCode(recovery.backup.refusedBy, hasFirstNight ? excuseIncrement(error) : error),
+        );
       }
       await finishRecovery(recovery);
     },

@@ -37,7 +37,7 @@ export interface OwnFailure {
 
 export interface Selected {
   readonly failures: readonly PlannedFailure[];
-  /** The failures that `all` skips, because they don't apply to the application. */
+  /** The failures that the file skips, and those of `all` that don't apply to the application. */
   readonly skipped: readonly SkippedFailure[];
 }
 
@@ -80,8 +80,8 @@ function selectNamed(drill: JobDrill): Selected {
     .map((one): Entry => (typeof one === 'string' ? { name: one } : one));
   requireDistinct(entries);
   const all = entries.find((one) => one.name === 'all' && !isAccident(one));
-  const named = entries.filter((one) => one !== all);
-  const implied = all ? FAILURE_NAMES.filter((name) => !named.some((one) => one.name === name)) : [];
+  const named = entries.filter((one) => one !== all && one.skip === undefined);
+  const implied = all ? FAILURE_NAMES.filter((name) => !entries.some((one) => one.name === name)) : [];
   const failures = [
     ...implied.flatMap((name) => (hasCases(CASES[name](drill)) ? planNamed(drill, { ...all, name }) : [])),
     ...named.flatMap((one) => (isAccident(one) ? planAccident(drill, one) : planNamed(drill, one))),
@@ -90,10 +90,19 @@ function selectNamed(drill: JobDrill): Selected {
     const found = CASES[name](drill);
     return hasCases(found) ? [] : { name, ...found };
   });
+  const chosen = entries.flatMap((one) => (one.skip === undefined ? [] : toSkipped(drill, one, one.skip)));
+  if (failures.length === 0 || all?.skip !== undefined)
+    throw usage('disaster: every failure is skipped', 'Add `all`, or the name of a failure, without `skip`.');
   return {
     failures: failures.toSorted((a, b) => Number(b.variant === undefined) - Number(a.variant === undefined)),
-    skipped,
+    skipped: [...chosen, ...skipped],
   };
+}
+
+function toSkipped(drill: JobDrill, entry: Entry, reason: string): SkippedFailure {
+  const { name } = entry;
+  if (name !== 'all' && !isNamed(name) && !isAccident(entry)) throw refuse(drill, name, undefined);
+  return { name, reason: `the drill file skips it: ${reason}` };
 }
 
 function requireDistinct(entries: readonly Entry[]): void {

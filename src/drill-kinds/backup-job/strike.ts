@@ -49,7 +49,7 @@ interface Context {
 
 export async function strike(failure: PlannedFailure, context: Context): Promise<Aftermath<AfterDisaster>> {
   const { drill, seeded, backup, recorder, lastMarker } = context;
-  const isTotal = failure.name === 'total-loss';
+  const isTotal = failure.name === 'total-loss' || failure.isOfJob === true;
   const saving = isTotal ? [] : await step('prepare the failure', () => prepare(context), { harness: true });
   const anonymous = await findAnonymousData(seeded.session, seeded.data, drill.layout.mounts);
   const containers = isTotal ? [] : await inspectContainers(seeded.session);

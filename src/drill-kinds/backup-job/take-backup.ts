@@ -16,6 +16,8 @@ import { findWorking, type Working } from '../../pipeline/verify/application/wor
 import { findService } from '../../project/mounts/lookup.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { type Dropped, findDropped } from './dropped.ts';
+import { listUntouched } from './nights/untouched.ts';
+import type { SecondNight } from '../../pipeline/verify/baseline/job/nights/second-night.ts';
 import type { JobDrill } from './read-job.ts';
 import { runBusyJob } from './run-busy.ts';
 import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
@@ -33,10 +35,17 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
   readonly before: Snapshot;
   readonly during: DuringJob;
   readonly after: Snapshot;
+  /** Undefined if the job ran only once. */
+  readonly secondNight: Pick<SecondNight, 'untouched' | 'unaged'> | undefined;
+  /** The servers that refused the connections of the run that made this backup, and that exited with code 0. */
+  readonly refusedBy?: readonly string[];
 }
 
-/** Returns where the copy of the job's output is. */
-export const copyIn = (directory: string): string => join(directory, 'backup');
+export const NIGHTS = ['first', 'tested', 'later'] as const;
+
+/** Returns where the copy of the job's storage is, as it was after that night. */
+export const copyIn = (directory: string, night: (typeof NIGHTS)[number] = 'tested'): string =>
+  join(directory, `backup-${night}`);
 
 /** @throws DrillError if the job fails, or its backup lacks a restore target: a finding, or `call-not-served` */
 export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
@@ -85,11 +94,18 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
     before,
     during,
     after,
+    secondNight:
+      drill.read.drill.nights === 1
+        ? undefined
+        : { untouched: listUntouched(found.stored), unaged: seeded.calendar.unaged },
   };
 }
 
 /** Finds the newest backup in a copy of the job's storage. @throws DrillError a finding if it lacks a restore target */
-async function findInCopy(drill: JobDrill, copy: string): Promise<Pick<TakenBackup, 'read' | 'found'>> {
+export async function findInCopy(
+  drill: JobDrill,
+  copy: string,
+): Promise<Pick<TakenBackup, 'read' | 'found'>> {
   const read = withSources(drill.read, drill.storage.localDrill(copy));
   // A directory that the backup restores must not get its files from the working tree.
   const restored = read.targets.flatMap(copiesOf);

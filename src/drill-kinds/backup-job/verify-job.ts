@@ -19,6 +19,7 @@ import { awaitServers, inRecovery } from '../../pipeline/deploy/running.ts';
 import { newRestored, type RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { once } from '../../support/once.ts';
 import { compareRecovered } from './compare-recovered.ts';
+import { withNightChecks } from './nights/night-checks.ts';
 import type { Recovery } from './recovery/recovery.ts';
 import type { AfterDisaster } from './strike.ts';
 import { servicesToStart, withoutSidecars } from '../../pipeline/deploy/session.ts';
@@ -73,7 +74,7 @@ export async function verifyJob(
     isUp,
     checks: async () => [
       ...ofTable.filter(isCause),
-      ...(await compared()).checks,
+      ...withNightChecks(struck, (await compared()).snapshot, (await compared()).checks),
       ...ofTable.filter((check) => !isCause(check) && !isSuite(check)),
       worksAsBefore(backup.working, back, isAnswering),
       ...readChecks(await verify(new RunningApp(session))),

@@ -24,7 +24,7 @@ export interface ManagerContainer {
 }
 
 /** What the script writes there has to be at the same path for the node's engine: `docker run -v /opt/shop:/data`. */
-const SHARED = [
+export const SHARED = [
   ...['/backup', '/backups', '/data', '/home', '/media', '/mnt', '/opt', '/root', '/srv', '/tmp'],
   ...['/var/backups', '/var/lib/docker', '/var/tmp'],
 ];

@@ -267,6 +267,15 @@ const Fields = z.strictObject({
   disaster: Disasters.optional().describe(
     'with `backup`: a failure, a list of failures, or `all` for those that apply. Each is a drill of its own. Default: `total-loss`',
   ),
+  nights: z
+    .literal([1, 2])
+    .optional()
+    .describe('with `backup`: how often the job runs before the failure. Default: 2'),
+  'copied-away': text
+    .optional()
+    .describe(
+      'with `backup`: what copies the backup off the machine, if the job writes to a local volume or into the project',
+    ),
   from: Source.optional().describe(
     'where the backups are; with `backup`, where the job writes inside the lab',
   ),
@@ -331,6 +340,8 @@ export const BackupDrill = Fields.superRefine(
       rewrites,
       disaster,
       restore,
+      nights,
+      'copied-away': copiedAway,
     },
     context,
   ) => {
@@ -358,6 +369,8 @@ export const BackupDrill = Fields.superRefine(
     for (const [field, value] of Object.entries({ loses, rewrites }))
       if (value !== undefined && backup === undefined)
         refuse(field, 'expected a job in `backup`: a stored backup is not compared with fixtures');
+    for (const [field, value] of Object.entries({ nights, 'copied-away': copiedAway }))
+      if (value !== undefined && backup === undefined) refuse(field, 'expected a job in `backup`');
     if (backup !== undefined && stack === undefined && compose === undefined)
       refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');
     if (backup !== undefined && typeof manifest === 'string')

@@ -1,5 +1,6 @@
 // The application of a backup job drill from the disaster on: which nodes it has, and what has been restored.
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
+import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Session } from '../../../pipeline/deploy/session.ts';
 import {
   inspectContainers,
@@ -9,6 +10,7 @@ import { usage } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import type { Seeded } from '../deploy-seeded.ts';
 import { joinGroups, type TargetGroup } from '../layout.ts';
+import type { Night } from '../nights/later-night.ts';
 import type { JobDrill } from '../read-job.ts';
 import type { TakenBackup } from '../take-backup.ts';
 import { restoreCommand } from './existing-deployment.ts';
@@ -19,7 +21,8 @@ import { type RestoredGroup, restoreGroup } from './restore-group.ts';
 
 export class Recovery {
   readonly drill: JobDrill;
-  readonly backup: TakenBackup;
+  /** What a restore reads. A later run of the job changes it. */
+  backup: TakenBackup;
   /** The containers just before the disaster. */
   readonly containers: readonly StackContainer[];
   session: Session;
@@ -33,6 +36,7 @@ export class Recovery {
   readonly #recorder: RestoreRecorder;
   /** The ids of the nodes that already have their bind mounts and network storage. */
   readonly #prepared: Set<string>;
+  readonly #original: readonly Node[];
 
   constructor(
     drill: JobDrill,
@@ -50,7 +54,18 @@ export class Recovery {
     this.#seeded = seeded;
     this.#shares = parts.shares;
     this.#recorder = parts.recorder;
-    this.#prepared = new Set(seeded.session.swarm.nodes.map(({ id }) => id));
+    this.#original = [...seeded.session.swarm.nodes];
+    this.#prepared = new Set(this.#original.map(({ id }) => id));
+  }
+
+  get night(): Night {
+    return { drill: this.drill, seeded: this.#seeded, backup: this.backup };
+  }
+
+  /** The names of the nodes whose disks are gone, also if they have been replaced. */
+  get lostNodes(): string[] {
+    const { nodes } = this.session.swarm;
+    return this.#original.filter(({ id }) => !nodes.some((one) => one.id === id)).map(({ name }) => name);
   }
 
   /** Does nothing if no node is missing. */

@@ -74,7 +74,6 @@ export async function collectStore(
   for (const link of isPlain ? [] : links)
     if ((await findEscapingLink(copy, link)) !== undefined) await unlink(link);
 
-  store.owners.clear();
   if (isPlain && !isRoot)
     for (const run of from)
       await run(unlessEmpty(String.raw`find . -printf '%U %G %m %P\0'`), {

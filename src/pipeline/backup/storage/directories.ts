@@ -2,7 +2,8 @@
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { runSidecar, type SidecarResult } from '../../../lab/containers/sidecar.ts';
-import { sendInput } from '../../../lab/engine/start-process.ts';
+import { type ContainerProcess, sendInput } from '../../../lab/engine/start-process.ts';
+import { startTool } from '../../../lab/tool-container.ts';
 import { labFailure } from '../../../support/errors.ts';
 import { commandReason } from '../../../support/program/command-reason.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
@@ -29,15 +30,38 @@ const commandIn = (path: string, script: string): string[] => [
 
 export const onServer =
   ({ server: { engine, container }, path }: ServerDirectory): InDirectory =>
-  async (script, { input, read = text } = {}) => {
+  async (script, { input, read } = {}) => {
     const running = await engine.containers.startProcess(container, commandIn(path, script));
-    try {
-      const [output] = await Promise.all([read(running.io), sendInput(running, input)]);
-      requireSuccess({ output, exitCode: await running.exitCode(), stderr: running.stderr() });
-    } finally {
-      running.io.destroy();
-    }
+    await Promise.all([finish(running, read), sendInput(running, input)]);
   };
+
+/** For a script that needs the tools image, which the server of the buckets is not. */
+export const besideServer =
+  (swarm: Swarm, { server: { engine, container }, path }: ServerDirectory): InDirectory =>
+  async (script, { input = '', read } = {}) => {
+    const tool = {
+      image: swarm.imageOf('tools'),
+      argv: commandIn(path, script),
+      volumes: { [container]: '/vault' },
+      input,
+    };
+    await finish(await startTool(engine, tool, { Labels: swarm.site.labels }), read);
+  };
+
+/** For a script that reaches the files of a node and its containers through `/proc`. */
+export const inHelper =
+  (node: Node): InDirectory =>
+  async (script, { input = '', read } = {}) =>
+    finish(await node.startHelper({ argv: commandIn('/', script), input, shares: 'processes' }), read);
+
+async function finish(running: ContainerProcess, read: Streams['read'] = text): Promise<void> {
+  try {
+    const output = await read(running.io);
+    requireSuccess({ output, exitCode: await running.exitCode(), stderr: running.stderr() });
+  } finally {
+    running.io.destroy();
+  }
+}
 
 export const onNode =
   (swarm: Swarm, node: Node, location: NodeLocation): InDirectory =>

@@ -9,8 +9,11 @@ import type { BucketNote } from '../../restore/runbook/servers/bucket-notes.ts';
 import { reachServers } from '../../restore/runbook/servers/reach.ts';
 import { openServers } from '../../restore/runbook/servers/open-servers.ts';
 import type { ServerDirectory } from '../../restore/runbook/servers/server.ts';
+import type { Target } from '../../../project/drill-file/targets.ts';
+import type { Interval } from './ageing/age.ts';
+import { type AgedStore, ageStore } from './ageing/age-store.ts';
 import { collectStore } from './collect.ts';
-import { onNode, onServer } from './directories.ts';
+import { besideServer, onNode, onServer } from './directories.ts';
 import { createEmptyRepository } from './empty-repository.ts';
 import type { Location, NodeLocation } from './locations.ts';
 import type { PlannedStore, StoragePlan } from './plan-storage.ts';
@@ -21,11 +24,13 @@ export interface OpenStorage {
   readonly differences: string[];
   /** Returns what the S3 server has noted about the job's calls. Call it before `collect`. */
   readNotes(): Promise<BucketNote[]>;
-  /** Copies all stores to where `localDrill(directory)` reads them, and removes the servers. @throws DrillError `nothing-stored`, a finding */
+  /** Copies all stores to where `localDrill(directory)` reads them. @throws DrillError `nothing-stored`, a finding */
   collect(directory: string): Promise<void>;
+  /** Makes all stores older. @param targets all of the drill */
+  age(targets: readonly Target[], interval: Interval): Promise<AgedStore[]>;
 }
 
-type Collect = OpenStorage['collect'];
+type OpenStore = Pick<OpenStorage, 'collect' | 'age'>;
 
 const UNPACK = 'tar --extract --same-permissions --ignore-zeros';
 /** In production, somebody has answered this question at the first backup. */
@@ -45,14 +50,14 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
     ),
     Promise.all((plan.createsRepository ? [] : stores).map((store) => createEmptyRepository(swarm, store))),
   ]);
-  const collectors: Collect[] = [];
+  const opened: OpenStore[] = [];
   for (const [index, store] of stores.entries()) {
     const { location } = store;
     const repository = repositories[index];
-    collectors.push(
+    opened.push(
       isOnNodes(location)
         ? await prepareNodes(session, store, { location, repository, hasScript: plan.hasScript })
-        : await prepareServer(directoryOf(location) as ServerDirectory, store, repository),
+        : await prepareServer(session, directoryOf(location) as ServerDirectory, store, repository),
     );
   }
   const reach = await reachServers(swarm, servers);
@@ -61,30 +66,41 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
       ...reach,
       env: { ...reach.env, ...(stores.some(({ field }) => field === 'borg') && KNOWN_TO_BORG) },
     },
-    differences: stores.map(({ address, location }) =>
+    differences: stores.flatMap(({ address, location }) =>
       isOnNodes(location)
-        ? `${address}: is assumed to survive the loss of all nodes`
+        ? []
         : `${address}: is a server of the lab that accepts any key: production's credentials are not tested`,
     ),
     readNotes,
     async collect(directory) {
-      for (const collect of collectors) await collect(directory);
-      await Promise.all(servers.map(({ server }) => server.engine.containers.remove(server.container)));
+      for (const store of opened) await store.collect(directory);
+    },
+    async age(targets, interval) {
+      const aged: AgedStore[] = [];
+      for (const store of opened) aged.push(...(await store.age(targets, interval)));
+      return aged;
     },
   };
 }
 
 async function prepareServer(
+  { swarm }: Session,
   served: ServerDirectory,
   store: PlannedStore,
   repository: Buffer | undefined,
-): Promise<Collect> {
+): Promise<OpenStore> {
   const run = onServer(served);
   await run(repository ? UNPACK : 'true', { input: repository });
   await served.upload?.();
-  return async (directory) => {
-    const dropped = (await served.download?.()) ?? [];
-    await collectStore(store, directory, { from: [run], seenAs: [served.path], dropped });
+  return {
+    async collect(directory) {
+      const dropped = (await served.download?.()) ?? [];
+      await collectStore(store, directory, { from: [run], seenAs: [served.path], dropped });
+    },
+    age: async (targets, interval) => [
+      await (served.edit?.(() => ageStore(besideServer(swarm, served), store, targets, interval)) ??
+        ageStore(run, store, targets, interval)),
+    ],
   };
 }
 
@@ -98,7 +114,7 @@ async function prepareNodes(
   session: Session,
   store: PlannedStore,
   { location, repository, hasScript }: OnNodes,
-): Promise<Collect> {
+): Promise<OpenStore> {
   const { swarm, stacks } = session;
   const users = usersOf(location.kind === 'volume' ? location.volume : location.path, stacks);
   // Copies of a restic repository can be merged file by file, and those of a borg repository can't.
@@ -110,7 +126,10 @@ async function prepareNodes(
   // Docker gives a volume the owner that the image has there only while it is empty.
   if (repository)
     await Promise.all(from.map((run) => run(`chmod a+rwx /storage; ${UNPACK}`, { input: repository })));
-  return (directory) => collectStore(store, directory, { from, seenAs: pathsOf(location, session) });
+  return {
+    collect: (directory) => collectStore(store, directory, { from, seenAs: pathsOf(location, session) }),
+    age: (targets, interval) => Promise.all(from.map((run) => ageStore(run, store, targets, interval))),
+  };
 }
 
 /** Returns the paths of the location on the node and in the containers that mount it. */

@@ -1,4 +1,4 @@
-// The failures that `disaster: all` left out. Every drill of a file records the same ones, and a page lists them once.
+// The failures that `disaster` left out. Every drill of a file records the same ones, and a page lists them once.
 import type { DisasterFact } from '../../../model/failure.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 

@@ -4,6 +4,7 @@ Prints `has-owners` if an object has the owner of its file as metadata, which th
 """
 
 import os
+import shutil
 import sys
 
 from swift.common.internal_client import InternalClient
@@ -20,6 +21,8 @@ with open(CONFIG, "w") as config:
     config.write("[app:proxy-server]\nuse = egg:swift#proxy\n")
 inside = InternalClient(CONFIG, "the drill", request_tries=3)
 
+shutil.rmtree(f"{NEW}/{bucket}/{prefix}", ignore_errors=True)
+os.makedirs(f"{NEW}/{bucket}", exist_ok=True)
 for name in (one["name"] for one in inside.iter_objects(ACCOUNT, bucket, prefix=prefix)):
     # Directory markers and keys with `..` can't be files.
     if name.endswith("/") or ".." in name.split("/"):

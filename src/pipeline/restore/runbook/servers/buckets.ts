@@ -93,6 +93,16 @@ export async function openBuckets(
     { limit: seconds(120) },
   );
   const upload = (): Promise<string> => exec(['python3', '-'], readScript('buckets-fill.py'));
+  const download = (bucket: string, path: string): Promise<string> =>
+    exec(['python3', '-', bucket, path], readScript('buckets-read.py'));
+  // Swift refuses an object that is older than one that had its name, even a deleted one. So all buckets start anew.
+  const edit = async <T>(change: () => Promise<T>): Promise<T> => {
+    for (const bucket of unique(addresses.map((one) => one.bucket))) await download(bucket, '');
+    const result = await change();
+    await exec(['find', '/vault/s3/disk', '-mindepth', '1', '-delete']);
+    await upload();
+    return result;
+  };
   return {
     routes: endpoints.map((one) => ({
       host: one.host,
@@ -106,9 +116,9 @@ export async function openBuckets(
       server,
       path: `/vault/new/${bucket}${path}`,
       upload,
+      edit,
       async download() {
-        const printed = await exec(['python3', '-', bucket, path], readScript('buckets-read.py'));
-        return printed.includes('has-owners')
+        return (await download(bucket, path)).includes('has-owners')
           ? ['owner', 'mode', 'set-uid bits', 'root directory', 'extended attributes']
           : [];
       },

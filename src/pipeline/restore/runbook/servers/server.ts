@@ -36,6 +36,8 @@ export interface ServerDirectory {
   readonly upload?: () => Promise<unknown>;
   /** For a bucket: copies its objects to the directory. @returns what their metadata has, and the files lack */
   readonly download?: () => Promise<readonly Aspect[]>;
+  /** For a bucket: lets `change` work on the files of the directory, and replaces the objects with them. */
+  readonly edit?: <T>(change: () => Promise<T>) => Promise<T>;
 }
 
 /** A folder, or a file with its entry in the store. */

@@ -9,20 +9,32 @@ import { withServer } from './connect.ts';
 import type { DataSet, Mount, Server } from './data-set.ts';
 import { locateInContainers, locateOn } from '../stack/locate-mount.ts';
 
-/** The file gets the owner and permissions of its directory. A bind mount of a single file gets no marker. */
-const APPEND = `name=$1 id=$2; shift 2
+/** The files get the owner and permissions of their directory. A bind mount of a single file gets no marker. */
+const APPEND = `own=$1 name=$2 id=$3 removed=$4; shift 4
 for directory; do
   test -d "$directory" || continue
   echo "$id" >> "$directory/$name"
-  chown "$(stat -Lc %u:%g "$directory")" "$directory/$name"
-  chmod "$(printf %o $((0$(stat -Lc %a "$directory") & 0666)))" "$directory/$name"
+  : >> "$directory/$own"
+  test -z "$removed" || rm -f "$directory/$removed"
+  chown "$(stat -Lc %u:%g "$directory")" "$directory/$own" "$directory/$name"
+  chmod "$(printf %o $((0$(stat -Lc %a "$directory") & 0666)))" "$directory/$own" "$directory/$name"
 done`;
 
+/** The marker of a night. It has a file of its own, while other markers are lines of the node's file. */
+export interface NightMarker {
+  readonly replaces?: string | undefined;
+}
+
 /** @param id at most 100 characters, without white space */
-export async function writeMarker(session: Session, data: DataSet, id: string): Promise<void> {
+export async function writeMarker(
+  session: Session,
+  data: DataSet,
+  id: string,
+  night?: NightMarker,
+): Promise<void> {
   await Promise.all([
-    markMounts(session, data.mounts, id),
-    ...data.servers.map((server) => markServer(session, server, id)),
+    markMounts(session, data.mounts, id, night),
+    ...data.servers.map((server) => markServer(session, server, id, night?.replaces)),
   ]);
 }
 
@@ -30,7 +42,12 @@ export async function writeMarker(session: Session, data: DataSet, id: string): 
 const needsMarker = ({ isOfImage, hasTarget, disposable }: Mount): boolean =>
   disposable === undefined && (!isOfImage || hasTarget);
 
-async function markMounts(session: Session, mounts: readonly Mount[], id: string): Promise<void> {
+async function markMounts(
+  session: Session,
+  mounts: readonly Mount[],
+  id: string,
+  night?: NightMarker,
+): Promise<void> {
   const containers = await inspectContainers(session);
   const markNode = async (node: Node): Promise<void> => {
     const here = mounts.filter((mount) => needsMarker(mount) && mount.nodes.includes(node.name));
@@ -38,15 +55,24 @@ async function markMounts(session: Session, mounts: readonly Mount[], id: string
       here.map(async (mount) => locateInContainers(node, mount, containers) ?? locateOn(node, mount, [])),
     );
     const paths = found.flatMap((one) => one?.hostPath ?? []);
-    if (paths.length > 0)
-      await node.exec(['sh', '-euc', APPEND, 'sh', MARKER_PREFIX + node.name, id, ...paths]);
+    const own = MARKER_PREFIX + node.name;
+    const [name, removed] = [
+      night ? MARKER_PREFIX + id : own,
+      night?.replaces ? MARKER_PREFIX + night.replaces : '',
+    ];
+    if (paths.length > 0) await node.exec(['sh', '-euc', APPEND, 'sh', own, name, id, removed, ...paths]);
   };
   await askOwn('write its markers', () => Promise.all(session.swarm.nodes.map(markNode)));
 }
 
-async function markServer({ swarm }: Session, { service, databases }: Server, id: string): Promise<void> {
+async function markServer(
+  { swarm }: Session,
+  { service, databases }: Server,
+  id: string,
+  replaces?: string,
+): Promise<void> {
   if (!runsSql(service)) return;
   await withServer(swarm, service, 'write its markers', async (source) => {
-    for (const { name } of databases) await source.writeMarker(name, id);
+    for (const { name } of databases) await source.writeMarker(name, id, replaces);
   });
 }

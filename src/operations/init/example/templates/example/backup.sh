@@ -3,5 +3,11 @@
 set -eu
 now=$(date -u +%Y-%m-%dT%H-%M-%SZ)
 
-pg_dump --file="/backups/shop-$now.sql" shop
-tar -czf "/backups/uploads-$now.tar.gz" -C /uploads .
+# A backup gets its name only when it is complete.
+pg_dump --file=/backups/unfinished shop
+mv /backups/unfinished "/backups/shop-$now.sql"
+tar -czf /backups/unfinished -C /uploads .
+mv /backups/unfinished "/backups/uploads-$now.tar.gz"
+
+# Only a job that got this far deletes old backups.
+find /backups -type f -mtime +30 -delete

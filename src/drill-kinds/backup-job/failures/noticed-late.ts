@@ -1,0 +1,12 @@
+// Data is destroyed, and the job runs once more before anyone notices. The backup from before is restored on new nodes.
+import * as disasters from '../../../pipeline/destroy/disasters.ts';
+import type { Failure } from './failure.ts';
+
+export const noticedLate: Failure = {
+  async disaster(app) {
+    await app.ruinData();
+    await app.runBackupJob();
+    return disasters.destroyAllNodes(app.swarm);
+  },
+  recover: (app) => app.restore(),
+};

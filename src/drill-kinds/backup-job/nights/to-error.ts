@@ -1,0 +1,15 @@
+// Ends a drill with a finding about one of its nights.
+import { adviceOf, type Finding } from '../../../model/finding.ts';
+import { DrillError } from '../../../support/errors.ts';
+
+/** @param from the error that the finding quotes, whose output is kept */
+export const toError = (blame: 'finding' | 'lab', fault: Finding, from?: DrillError): DrillError =>
+  new DrillError(fault.text, {
+    code: fault.code,
+    blame,
+    hint: adviceOf(fault),
+    ...(blame === 'finding' && { findings: [fault] }),
+    node: from?.node,
+    output: from?.output,
+    isOwnOutput: from?.isOwnOutput,
+  });

@@ -1,0 +1,120 @@
+// Jobs that pass on their first night, and lose the data on another. Each has to be red, for its own mistake.
+import { expect } from 'vitest';
+import { reasonsOf } from '../support/findings.ts';
+import { testNightJobs } from '../support/night-jobs.ts';
+
+const env = '../test.env';
+const MIRROR = { of: 'files', script: 'rsync -a $data/ $out/data/' } as const;
+const FILES = { restore: { data: { files: '/data' } } };
+
+await testNightJobs({
+  'fails-the-second-time': {
+    of: 'mariadb',
+    script: 'set -e; mkdir $out/new; app mariadb-dump lib >$out/new/lib.sql',
+    fields: { restore: { app: { mariadb: '/new/lib.sql' } } },
+    expected: { 'total-loss': 'second-night-failed' },
+  },
+  'keeps-first-database': {
+    of: 'sqlite',
+    script: `sqlite3 $data/lib.db "VACUUM INTO '$out/lib.db'"; true`,
+    fields: { restore: { app: { sqlite: '/lib.db', at: '/data/lib.db' } } },
+    expected: { 'total-loss': 'first-night-only' },
+  },
+  'skips-changed-files': {
+    of: 'files',
+    script: 'rsync -a --ignore-existing $data/ $out/data/',
+    fields: FILES,
+    expected: { 'total-loss': 'changes-not-backed-up' },
+  },
+  'forgets-the-dump': {
+    of: 'postgres',
+    script: `set -e; export RESTIC_REPOSITORY=$out; app pg_dump -U lib >/tmp/lib.sql; restic backup /tmp/lib.sql; restic backup /etc/hostname
+restic forget --group-by host --keep-daily 7`,
+    fields: { from: { restic: '/mnt/nas', env }, restore: { app: { postgres: '/tmp/lib.sql' } } },
+    expected: { 'total-loss': 'first-night-only' },
+  },
+  'deletes-the-newest': {
+    of: 'files',
+    script:
+      'tar -cf $out/$today.tar -C $data .; [ $(ls $out | wc -l) -lt 2 ] || rm $out/*.tar; touch $out/.done',
+    fields: { restore: { data: { files: '/*.tar' } } },
+    expected: { 'total-loss': 'second-night-lost-backup' },
+  },
+  'overwrites-then-fails': {
+    of: 'mariadb',
+    script: 'set -e; app mariadb-dump lib >$out/lib.sql',
+    fields: { restore: { app: { mariadb: '/lib.sql' } } },
+    expected: { 'backup-fails': 'failed-job-lost-backup', 'noticed-late': 'no-earlier-backup' },
+  },
+  'prunes-first-in-s3': {
+    of: 'postgres',
+    script: `set -e; rclone delete --min-age 30d --use-server-modtime :s3:lib; app pg_dump -U lib >/tmp/lib.sql
+rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
+    fields: { from: { directory: 's3:https://s3.example/lib' }, restore: { app: { postgres: '/*.sql' } } },
+    expected: { 'backup-fails': 'failed-job-lost-backup' },
+  },
+  'uploads-the-old-dump': {
+    of: 'postgres',
+    script:
+      'app pg_dump -U lib >/tmp/new.sql && mv /tmp/new.sql /tmp/lib.sql; cp /tmp/lib.sql $out/$today.sql',
+    fields: { restore: { app: { postgres: '/*.sql' } } },
+    expected: { 'backup-fails': 'failure-hidden' },
+  },
+  'keeps-one-archive': {
+    of: 'files',
+    script: 'set -e; export BORG_REPO=$out; borg create ::{now} $data; borg prune --keep-last 1',
+    fields: {
+      from: { borg: '/mnt/nas', env },
+      restore: { data: { files: '/var/lib/docker/volumes/lib_data/_data' } },
+    },
+    expected: { 'noticed-late': 'no-earlier-backup' },
+  },
+  mirror: { ...MIRROR, fields: FILES, expected: { 'noticed-late': 'no-earlier-backup' } },
+  'own-failure': {
+    ...MIRROR,
+    fields: FILES,
+    code: `async disaster(app) { await app.run('app', 'echo x >/data/notes.txt'); await app.runBackupJob(); }`,
+    expected: { 'total-loss': 'no-earlier-backup' },
+  },
+
+  // What the drill can't judge, and what the file has decided.
+  increments: {
+    of: 'files',
+    script: 'tar -g /var/backups/lib.snar -cf $out/$today.tar -C $data .',
+    fields: { from: { archives: '/mnt/nas' }, restore: { data: { files: '/' } } },
+    expected: { 'total-loss': ['inconclusive', 'increment-not-applied'] },
+  },
+  'date-in-a-file': {
+    of: 'files',
+    script: 'grep -sq $today $out/last-run || tar -cf $out/lib.tar -C $data .; echo $today >$out/last-run',
+    fields: { restore: { data: { files: '/lib.tar' } } },
+    expected: { 'total-loss': ['inconclusive', 'not-aged'] },
+  },
+  declared: {
+    of: 'files',
+    script: 'mkdir -p backups; cp -an $data backups/',
+    fields: {
+      from: { directory: '../backups' },
+      restore: { data: { files: '/_data' } },
+      nights: 1,
+      'copied-away': 'the hosting provider copies the disk',
+      disaster: ['total-loss', { name: 'noticed-late', skip: 'the NAS keeps snapshots' }],
+    },
+    expected: { 'total-loss': 'recovered' },
+    more(report) {
+      expect(reasonsOf(report)).toEqual(
+        expect.arrayContaining([
+          expect.objectContaining({ code: 'one-night-only' }),
+          expect.objectContaining({ text: expect.stringContaining('the hosting provider copies the disk') }),
+        ]),
+      );
+      expect(report.job?.disaster?.skipped?.[0]?.reason).toContain('the NAS keeps snapshots');
+    },
+  },
+  'deleted-files-return': {
+    ...MIRROR,
+    fields: FILES,
+    expected: { 'total-loss': 'recovered' },
+    more: (report) => expect(reasonsOf(report).map(({ code }) => code)).toContain('removed-data-returns'),
+  },
+});
