@@ -102,7 +102,7 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     },
     expected: { 'total-loss': 'recovered' },
     more(report) {
-      expect(reasonsOf(report)).toEqual(
+      expect(report.checks.flatMap(({ reasons = [] }) => reasons)).toEqual(
         expect.arrayContaining([
           expect.objectContaining({ code: 'one-night-only' }),
           expect.objectContaining({ text: expect.stringContaining('the hosting provider copies the disk') }),

@@ -7,6 +7,7 @@ import type { Verdict } from '../../src/drill/verdict/verdict.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { drillAll, projectsDirectory, type Run } from '../backup-jobs/real/support/drill.ts';
 
+import { reasonsOf } from './findings.ts';
 import { ROOT } from './program.ts';
 
 type Fields = Record<string, unknown>;
@@ -87,20 +88,11 @@ export async function testNightJobs(all: Readonly<Record<string, NightJob>>): Pr
       test(`${name} is ${verdict} after ${failure}`, async () => {
         const report = await run.readReport(failure === 'total-loss' ? name : `${name}.${failure}`);
         expect(report.verdict, report.reason).toBe(verdict);
-        if (code) expect(codesOf(report), report.reason).toContain(code);
+        if (code) expect(reasonsOf(report).find(({ is }) => is !== 'remark')?.code, report.reason).toBe(code);
         await more?.(report);
       });
     }
 }
-
-/** Those of the first check that is not passed, and of the error that ended the drill. */
-const codesOf = ({ checks, failures }: Report): (string | undefined)[] => [
-  ...((
-    checks.find(({ result }) => result === 'fail') ??
-    checks.find(({ result, required }) => required && result !== 'pass')
-  )?.reasons?.map(({ code }) => code) ?? []),
-  ...failures.map(({ code }) => code),
-];
 
 async function write(parent: string, name: string, { of, script, fields, expected, code }: NightJob) {
   const path = join(parent, name);

@@ -8,7 +8,7 @@ export const toError = (blame: 'finding' | 'lab', fault: Finding, from?: DrillEr
     code: fault.code,
     blame,
     hint: adviceOf(fault),
-    ...(blame === 'finding' && { findings: [fault] }),
+    findings: [fault],
     node: from?.node,
     output: from?.output,
     isOwnOutput: from?.isOwnOutput,
