@@ -15,7 +15,8 @@ def mark(database, marker, removed):
 
 
 def delete_rows(database):
-    for (name,) in database.execute("SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND name NOT LIKE 'sqlite%'").fetchall():
+    tables = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND name NOT LIKE 'sqlite%'"
+    for (name,) in database.execute(tables).fetchall():
         # A trigger or an index may need a function of the application.
         with suppress(sqlite3.Error):
             database.execute('DELETE FROM "{}"'.format(name.replace('"', '""')))

@@ -29,9 +29,9 @@ def rows(name):
 
 
 def reject(program, port):
-    rule = ["-w", "-I" if is_on else "-D", "INPUT", "-p", "tcp", "--syn", "--dport", str(port), "-j", "REJECT", "--reject-with", "tcp-reset"]
+    rule = f"-w {'-I' if is_on else '-D'} INPUT -p tcp --syn --dport {port} -j REJECT --reject-with tcp-reset".split()
     # Kernels without nftables need the legacy programs.
-    return any(subprocess.run(["nsenter", "-t", pid, "-n", one, *rule], check=False).returncode == 0 for one in (program, f"{program}-legacy"))
+    return any(subprocess.call(["nsenter", "-t", pid, "-n", one, *rule]) == 0 for one in (program, f"{program}-legacy"))
 
 
 inodes = own_sockets()

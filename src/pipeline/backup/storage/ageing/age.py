@@ -107,6 +107,11 @@ class Tree:
             path = re.sub(rf"(?<![^/]){re.escape(old)}(?![^/])", lambda _, new=new: new, path)
         return earlier(path)
 
+    def has_own_date(self, path):
+        """Whether it needs more than the new name of its directory."""
+        directory, name = os.path.split(path)
+        return self.rename(path) != os.path.join(self.rename(directory), name)
+
     def age(self):
         """Returns the files that record a date of the lab in their contents."""
         entries = list(self.walk())
@@ -116,7 +121,7 @@ class Tree:
         for path, seen in own:
             if stat.S_ISLNK(seen.st_mode):
                 times[self.relink(os.path.join(self.root, path), seen)] = times[seen.st_ino]
-        self.move([path for path, _ in own if self.rename(path) != os.path.join(self.rename(os.path.dirname(path)), os.path.basename(path))])
+        self.move([path for path, _ in own if self.has_own_date(path)])
         for path, seen, _ in self.walk():
             if seen.st_ino in times:
                 os.utime(os.path.join(self.root, path), ns=times[seen.st_ino], follow_symlinks=False)
