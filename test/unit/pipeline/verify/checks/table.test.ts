@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type CheckRow, exemptionOf } from '../../../../../src/pipeline/verify/checks/row.ts';
 import { CHECKS } from '../../../../../src/pipeline/verify/checks/table.ts';
-import { groupBy } from '../../../../../src/support/backports/backports.ts';
 import { ROOT } from '../../../../support/program.ts';
 
 const row: CheckRow = { kind: 'new', stage: 'data', make: () => [], rule: [] };
@@ -37,12 +36,11 @@ test('the manual lists every exemption; `npm run docs` writes them', async () =>
     typescript: 'a TypeScript drill',
     restore: '`restore`',
   };
-  const tables = RUNNERS.map((runner) => {
-    const skipped = CHECKS.filter((one) => exemptionOf(one, runner));
-    const rows = [...groupBy(skipped, (one) => exemptionOf(one, runner))].map(
-      ([reason, checks]) => `| ${checks.map(({ kind }) => `\`${kind}\``).join(', ')} | ${reason} |\n`,
-    );
-    return `\n| skipped by ${names[runner]} | reason |\n| --- | --- |\n${rows.join('')}`;
+  const rows = RUNNERS.map((runner) => {
+    const skipped = CHECKS.filter((one) => exemptionOf(one, runner)).map(({ kind }) => `\`${kind}\``);
+    return `| ${names[runner]} | ${skipped.join(', ')} |\n`;
   });
-  await expect(`${before}${marker}${tables.join('')}`).toMatchFileSnapshot(page);
+  await expect(`${before}${marker}\n| in | skipped |\n| --- | --- |\n${rows.join('')}`).toMatchFileSnapshot(
+    page,
+  );
 });
