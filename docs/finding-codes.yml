@@ -584,7 +584,7 @@ earlier-backup-in-pieces:
   - subject: uploads
     params:
       path: /uploads
-    text: the storage still has the files of the last good backup of uploads, but as increments that swarm-drill cannot apply to /uploads
+    text: the storage still has files of the last good backup of uploads, but swarm-drill cannot put /uploads together from them
     advice: "Test that restore by hand, and add `{ name: noticed-late, skip: <reason> }` to `disaster`"
 earlier-backup-unusable:
   - subject: uploads
@@ -1641,7 +1641,7 @@ no-earlier-backup:
   - subject: db
     params:
       path: /shop.sql.gz
-    text: "the backup job keeps no earlier backup of db: one run after the damage overwrote or deleted the last good one (/shop.sql.gz)"
+    text: "the backup job keeps no earlier backup of db: each run overwrites or deletes the one before (/shop.sql.gz), so damage that is noticed late can't be repaired"
     advice: "Keep several backups: put the date in their names, or use `rsync --link-dest`, restic or borg. If the storage keeps versions itself, add `{ name: noticed-late, skip: <reason> }` to `disaster`"
 no-earlier-counts:
   - text: the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet
@@ -2558,6 +2558,12 @@ second-night-lost-backup:
       error: "db: no /shop-*.sql in directory /mnt/backups"
     text: "the second run of the backup job left no usable backup, although the first one did: db: no /shop-*.sql in directory /mnt/backups"
     advice: Check the job's retention rule, and what it does if a backup already exists
+second-night-not-seen:
+  - params:
+      subjects:
+        - uploads
+    text: the job leaves out the markers of uploads, so the drill cannot see whether its second night saved changed data
+    advice: Let the job save the whole directory with its hidden files, or the whole database
 secret-files-may-be-zeroed:
   - subject: uploads
     params:

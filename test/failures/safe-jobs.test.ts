@@ -23,7 +23,7 @@ ln -sfn $out/$today $out/latest; find $out -mindepth 1 -maxdepth 1 -mtime +7 -ex
   'stopped-server': {
     of: 'postgres',
     script: `${STRICT}; docker stop lib-app-1; tar -cf $out/$today.tar -C $data .; docker start lib-app-1`,
-    fields: { restore: { data: { files: '/*.tar' } } },
+    fields: { restore: { data: { files: '/mnt/nas/*.tar' } } },
     expected: BOTH,
   },
   'paused-server': {
@@ -76,8 +76,8 @@ borg create ::$today /tmp/lib.db; borg prune --keep-daily 7`,
   },
   rotation: {
     of: 'sqlite',
-    script: `${STRICT}; cd $out; for n in 2 1; do [ ! -e lib.db.$n ] || mv lib.db.$n lib.db.$((n + 1)); done
-[ ! -e lib.db ] || cp lib.db lib.db.1; sqlite3 $data/lib.db '.backup lib.db'`,
+    script: `${STRICT}; cd $out; [ ! -e lib.db.1.gz ] || mv lib.db.1.gz lib.db.2.gz
+[ ! -e lib.db ] || gzip <lib.db >lib.db.1.gz; sqlite3 $data/lib.db '.backup lib.db'`,
     fields: { restore: { app: { sqlite: '/lib.db', at: '/data/lib.db' } } },
     expected: LATE,
   },

@@ -70,6 +70,12 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     expected: { 'noticed-late': 'no-earlier-backup' },
   },
   mirror: { ...MIRROR, fields: FILES, expected: { 'noticed-late': 'no-earlier-backup' } },
+  'stopped-by-the-damage': {
+    of: 'files',
+    script: 'set -e; grep -q notes $data/notes.txt; rsync -a --delete $data/ $out/data/',
+    fields: FILES,
+    expected: { 'noticed-late': 'no-earlier-backup' },
+  },
   'own-failure': {
     ...MIRROR,
     fields: FILES,

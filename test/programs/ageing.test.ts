@@ -50,6 +50,7 @@ test.each([
   '%d%b%Y.sql',
   'daily/shop_%F.%A.sql',
   '%a.tar',
+  'shop-%m%d.sql',
   '%s.dump',
 ])('%s gets the name and the time of an earlier night', async (form) => {
   const { root, age: pass, list } = await storage({ [await spell(form)]: 'x' });
@@ -84,6 +85,13 @@ test("the application's files, other dates and a tool's catalogue keep their nam
   const { age: pass, list } = await storage(Object.fromEntries(names.map((name) => [name, ''])));
   await pass(1, { data: ['rest*'], excluded: ['excluded'], has_catalogue: true });
   expect(await list()).toEqual(names.toSorted());
+});
+
+test('a name that stays moves with its directory', async () => {
+  const name = await spell('shop-%F_%H%M.sql');
+  const { age: pass, list } = await storage({ [`${await spell('%F')}/${name}`]: '' });
+  await pass(1, { has_catalogue: true });
+  expect(await list()).toEqual([`${await spell('%F', 1)}/${name}`]);
 });
 
 test('the number of a weekday changes, and that of a rotation stays', async () => {

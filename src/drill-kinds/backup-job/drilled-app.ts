@@ -11,7 +11,7 @@ import type { Targets } from '../../pipeline/destroy/targets.ts';
 import { minutes } from '../../support/clock.ts';
 import { step } from '../../support/trace.ts';
 import { runFailingNight } from './nights/failing-night.ts';
-import { requireLeft, tryJob } from './nights/later-night.ts';
+import { requireFirstNightKept, requireLeft, tryJob } from './nights/later-night.ts';
 import { ruinData } from './nights/ruin-data.ts';
 import { groupsOf, joinGroups, targetsOnDisks } from './layout.ts';
 import type { Recovery } from './recovery/recovery.ts';
@@ -88,15 +88,19 @@ export class DrilledApp extends RunningApp {
   async runBackupJob(): Promise<boolean> {
     const { night } = this.#recovery;
     const points = await night.seeded.calendar.advance(1);
-    const began = Date.now();
     const hasSucceeded = await tryJob(night);
-    this.#recovery.backup = await requireLeft(night, { points, began });
+    this.#recovery.backup = await requireLeft(night, points);
     return hasSucceeded;
   }
 
   /** @internal For a command that may have changed the storage, as the job does. */
   async checkStorage(): Promise<void> {
-    this.#recovery.backup = await requireLeft(this.#recovery.night, { points: new Map(), began: Infinity });
+    this.#recovery.backup = await requireLeft(this.#recovery.night);
+  }
+
+  /** @internal */
+  checkFirstNight(): Promise<void> {
+    return requireFirstNightKept(this.#recovery.night);
   }
 
   /** @internal Runs the job while the database servers refuse connections. */

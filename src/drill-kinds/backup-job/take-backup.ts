@@ -36,7 +36,8 @@ export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canSta
   readonly during: DuringJob;
   readonly after: Snapshot;
   /** Undefined if the job ran only once. */
-  readonly secondNight: Pick<SecondNight, 'untouched' | 'unaged'> | undefined;
+  readonly secondNight:
+    (Pick<SecondNight, 'untouched' | 'unaged'> & Pick<Seeded['calendar'], 'points'>) | undefined;
   /** The servers that refused the connections of the run that made this backup, and that exited with code 0. */
   readonly refusedBy?: readonly string[];
 }
@@ -49,7 +50,7 @@ export const copyIn = (directory: string, night: (typeof NIGHTS)[number] = 'test
 
 /** @throws DrillError if the job fails, or its backup lacks a restore target: a finding, or `call-not-served` */
 export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
-  const { session, storage, data, directory, canStart, startedAt } = seeded;
+  const { session, storage, calendar, data, directory, canStart, startedAt } = seeded;
   const record = (when: string): Promise<Snapshot> =>
     step(`record the baseline ${when} the job`, () => readSnapshot(session, data), { harness: true });
   const before = await record('before');
@@ -97,7 +98,7 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
     secondNight:
       drill.read.drill.nights === 1
         ? undefined
-        : { untouched: listUntouched(found.stored), unaged: seeded.calendar.unaged },
+        : { untouched: listUntouched(found.stored), unaged: calendar.unaged, points: calendar.points },
   };
 }
 

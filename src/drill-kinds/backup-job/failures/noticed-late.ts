@@ -5,7 +5,8 @@ import type { Failure } from './failure.ts';
 export const noticedLate: Failure = {
   async disaster(app) {
     await app.ruinData();
-    await app.runBackupJob();
+    // Other damage might not stop the job.
+    if (!(await app.runBackupJob())) await app.checkFirstNight();
     return disasters.destroyAllNodes(app.swarm);
   },
   recover: (app) => app.restore(),

@@ -11,6 +11,8 @@ import { findWorkingTrees } from './working-trees.ts';
 export class Calendar {
   /** What is as new as before. The job may take the next night for the same one. */
   unaged: readonly string[] = [];
+  /** The id of each snapshot or archive, by the one that the job gave it. */
+  points: ReadonlyMap<string, string> = new Map();
   /** In seconds. The clock of another engine may be a little behind. */
   readonly #since = Math.floor(Date.now() / 1000) - 2;
   #aged: readonly number[] = [0];
@@ -46,6 +48,11 @@ export class Calendar {
     ]);
     this.#aged = [0, ...this.#aged.map((one) => one + days)];
     this.unaged = [...new Set([...stores.flatMap(({ unaged }) => unaged), ...stamps])];
-    return new Map(stores.flatMap(({ points }) => points));
+    const points = new Map(stores.flatMap((store) => store.points));
+    this.points = new Map([
+      ...points,
+      ...[...this.points].map(([first, last]) => [first, points.get(last) ?? last] as const),
+    ]);
+    return points;
   }
 }

@@ -24,7 +24,6 @@ export async function runFailingNight(night: Night): Promise<TakenBackup> {
   const services = data.servers.map(({ service }) => service);
   const servers = services.map(({ name }) => name);
   const points = await calendar.advance(DAYS);
-  const began = Date.now();
   const undos = await step(`${servers.join(', ')}: refuse new connections`, async () =>
     Promise.all(
       (await inspectContainers(session, services))
@@ -34,7 +33,7 @@ export async function runFailingNight(night: Night): Promise<TakenBackup> {
   );
   const hasSucceeded = await tryJob(night);
   await Promise.all(undos.map((undo) => undo()));
-  const { later, left } = await collectAgain(night, { points, began });
+  const { later, left } = await collectAgain(night, points);
 
   const isOfServer = ({ target }: StoredTarget): boolean =>
     target.kind !== 'files' && services.some(({ fullName }) => fullName === target.service.fullName);

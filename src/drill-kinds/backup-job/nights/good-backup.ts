@@ -1,9 +1,5 @@
 // Looks for a backup that was good in a later copy of the storage. It goes by contents and ids, since dates and names may have changed.
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { isRepository } from '../../../pipeline/backup/storage/ageing/age-store.ts';
 import type { PlannedStore } from '../../../pipeline/backup/storage/plan-storage.ts';
 import { findTarget, type StoredTarget } from '../../../pipeline/locate/find-stored.ts';
@@ -13,6 +9,7 @@ import { isFromBackup, type StoredKind } from '../../../project/drill-file/targe
 import { collectedOf } from '../../../sources/collected.ts';
 import type { Location, StoredItem } from '../../../sources/store.ts';
 import { once } from '../../../support/once.ts';
+import { findBytes, isAged, listBytes, type StoredBytes } from './same-bytes.ts';
 
 /** The storage after a later night. */
 export interface LaterCopy {
@@ -21,11 +18,11 @@ export interface LaterCopy {
   readonly read: ReadDrill;
   /** The ids that ageing has changed. */
   readonly points: ReadonlyMap<string, string>;
-  /** When that night began, in ms. */
-  readonly began: number;
+  /** The full names of the servers whose data is as it was, although the backups have been aged. */
+  readonly undamaged: readonly string[];
 }
 
-/** `in-pieces`: every file of a directory is left, but not in one place. */
+/** As for `findBytes`. */
 export type Left = StoredTarget | 'gone' | 'in-pieces';
 
 export const storeOf = ({ from }: StoredKind): PlannedStore => collectedOf(from) as PlannedStore;
@@ -45,7 +42,7 @@ export async function findLeft(
   copy: string,
   later: LaterCopy,
 ): Promise<Left[]> {
-  const listLater = once(() => listFiles(later.directory));
+  const listLater = once(() => listBytes(later.directory));
   const left: Left[] = [];
   for (const one of good)
     left.push(
@@ -63,56 +60,33 @@ async function inRepository(good: StoredTarget, { read, points }: LaterCopy): Pr
   const point = (await (await options.open(target.from)).points()).find(
     (one) => one.id === (points.get(id) ?? id),
   );
-  return point
-    ? { ...(await findTarget(target, { ...options, at: point.name })), target: good.target }
-    : 'gone';
+  if (!point) return 'gone';
+  // A runbook would restore the newest snapshot of the later copy.
+  return read.runbook
+    ? good
+    : { ...(await findTarget(target, { ...options, at: point.name })), target: good.target };
 }
 
 /** The same bytes are restored from the earlier copy, where they have the path that the drill file expects. */
 async function inFiles(
   good: StoredTarget,
   copy: string,
-  all: readonly File[],
-  { began }: LaterCopy,
+  all: readonly StoredBytes[],
+  { undamaged }: LaterCopy,
 ): Promise<Left> {
-  const store = storeOf(good.target);
-  // Nothing damages the data of such a server, so a new backup may equal the good one.
-  const candidates = all.filter(({ changedAt }) => good.target.kind !== 'load' || changedAt < began);
-  const digests = new Map(candidates.map(({ path, digest }) => [path, digest]));
+  const { target } = good;
+  const store = storeOf(target);
+  // A new backup of such a server may equal the good one.
+  const isUndamaged = target.services.some((name) => undamaged.includes(name));
+  const candidates = all.filter(({ changedAt }) => !isUndamaged || isAged(changedAt));
   for (const item of [good.item, good.roles ?? []].flat()) {
     const { point, file } = outerOf(item);
-    const root = join(copy, store.copy, store.field === 'archives' ? point.id : file.path);
-    const files = await listFiles(root);
-    const isIn = (top: string): boolean =>
-      files.every(({ path, digest }) => digests.get(top + path.slice(root.length)) === digest);
-    const [first] = files;
-    if (!first) continue;
-    const below = first.path.length - root.length;
-    if (candidates.some(({ path }) => isIn(path.slice(0, path.length - below)))) continue;
-    const known = new Set(digests.values());
-    return files.every(({ digest }) => known.has(digest)) ? 'in-pieces' : 'gone';
+    const root =
+      store.field === 'archives' ? join(copy, store.copy, point.id) : await point.localPath?.(file);
+    const mayHoldNights =
+      target.kind === 'load' || (target.kind === 'files' && target.forRunbook !== undefined);
+    const left = await findBytes(root ?? '', candidates, { mayHoldNights });
+    if (left !== 'whole') return left;
   }
   return good;
-}
-
-interface File {
-  readonly path: string;
-  readonly digest: string;
-  readonly changedAt: number;
-}
-
-/** Lists the file, or the regular files below the directory. Names that are not text are left out. */
-async function listFiles(root: string): Promise<File[]> {
-  const paths = (await stat(root)).isFile()
-    ? [root]
-    : (await readdir(root, { recursive: true, withFileTypes: true }))
-        .filter((entry) => entry.isFile())
-        .map(({ parentPath, name }) => join(parentPath, name));
-  const files: File[] = [];
-  for (const path of paths.filter((one) => !one.includes('\uFFFD'))) {
-    const hash = createHash('sha256');
-    await pipeline(createReadStream(path), hash);
-    files.push({ path, digest: hash.digest('hex'), changedAt: (await stat(path)).mtimeMs });
-  }
-  return files;
 }

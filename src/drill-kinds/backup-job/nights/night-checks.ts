@@ -13,11 +13,13 @@ import {
 } from '../../../pipeline/verify/baseline/job/nights/storage-survives.ts';
 import type { Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { type DataMount, labelOf } from '../../../pipeline/verify/baseline/stack/data-mounts.ts';
+import type { StackFacts } from '../../../project/compose/facts.ts';
+import { hostPathOf } from '../../../project/mounts/host-paths.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { once } from '../../../support/once.ts';
 import type { JobDrill } from '../read-job.ts';
 import type { AfterDisaster } from '../strike.ts';
-import { storeOf } from './good-backup.ts';
+import { outerOf, storeOf } from './good-backup.ts';
 
 /** Returns them, followed by the checks of the comparison. @param snapshot all data after the recovery */
 export function withNightChecks(
@@ -35,6 +37,16 @@ export function withNightChecks(
   const untouched =
     secondNight?.untouched.filter(({ subject }) => restored.some(({ target }) => target.name === subject)) ??
     [];
+  const copies = backup.data.mounts
+    .filter(({ targets }) =>
+      restored.some(
+        ({ target, item }) =>
+          targets.some(({ name }) => name === target.name) &&
+          outerOf(item).file.type === 'directory' &&
+          storeOf(target).field === 'directory',
+      ),
+    )
+    .map(({ name }) => name);
   const lost = {
     hasNode: jobPlaces.some(({ node }) => lostNodes.includes(node)),
     mounts: whole ? drill.layout.onDisks : groups.flatMap(({ group }) => group.mounts),
@@ -46,7 +58,7 @@ export function withNightChecks(
   return [
     ...(stores.length > 0 ? [storageSurvives(stores, drill.read.drill['copied-away'])] : []),
     ...(refusedBy ? [failureShows(refusedBy, () => findLoss(struck, snapshot, checks))] : []),
-    secondNightRestored(secondNight && { ...backup, ...secondNight, untouched, restored: snapshot }),
+    secondNightRestored(secondNight && { ...backup, ...secondNight, untouched, copies, restored: snapshot }),
     ...checks,
   ];
 }
@@ -63,13 +75,20 @@ function describeStore(
   );
   if (around) return [{ address, place: `inside the application's own ${labelOf(around)}` }];
   if (!lost.hasNode) return [];
-  if (location.kind === 'volume')
-    return [{ address, place: isLocalVolume(stacks, location.volume) ? 'a local volume' : undefined }];
+  const path = location.kind === 'path' ? location.path : boundPathOf(stacks, location.volume);
+  const isLocal =
+    location.kind === 'path'
+      ? isWithin(location.path, '/var/lib/docker')
+      : isLocalVolume(stacks, location.volume);
+  if (isLocal) return [{ address, place: 'a local volume' }];
   const isInProject = stacks.some(
-    ({ workTree }) => workTree !== undefined && isWithin(location.path, workTree),
+    ({ workTree }) => workTree !== undefined && path !== undefined && isWithin(path, workTree),
   );
   return [{ address, place: isInProject ? 'a directory of the project' : undefined }];
 }
+
+const boundPathOf = (stacks: readonly StackFacts[], name: string): string | undefined =>
+  stacks.flatMap(({ volumes }) => volumes.filter(({ fullName }) => fullName === name)).map(hostPathOf)[0];
 
 /** Returns the first thing that the backup of the last night lacks. */
 async function findLoss(

@@ -11,7 +11,7 @@ import { openServers } from '../../restore/runbook/servers/open-servers.ts';
 import type { ServerDirectory } from '../../restore/runbook/servers/server.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
 import type { Interval } from './ageing/age.ts';
-import { type AgedStore, ageStore } from './ageing/age-store.ts';
+import { type AgedStore, ageStore, isPartOf } from './ageing/age-store.ts';
 import { collectStore } from './collect.ts';
 import { besideServer, onNode, onServer } from './directories.ts';
 import { createEmptyRepository } from './empty-repository.ts';
@@ -77,7 +77,10 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
     },
     async age(targets, interval) {
       const aged: AgedStore[] = [];
-      for (const store of opened) aged.push(...(await store.age(targets, interval)));
+      const isOutermost = (index: number): boolean =>
+        !stores.some((other) => isPartOf(stores[index] as PlannedStore, other));
+      for (const store of opened.filter((_, index) => isOutermost(index)))
+        aged.push(...(await store.age(targets, interval)));
       return aged;
     },
   };

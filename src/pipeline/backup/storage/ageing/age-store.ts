@@ -1,5 +1,7 @@
 // Ages one repository or directory of the lab's backup storage.
+import { isDeepStrictEqual } from 'node:util';
 import { isFromBackup, type Target } from '../../../../project/drill-file/targets.ts';
+import { isWithin } from '../../../../project/mounts/project.ts';
 import { collectedOf } from '../../../../sources/collected.ts';
 import { partsOf } from '../../../../sources/find.ts';
 import { storeKindOf } from '../../../../sources/kinds.ts';
@@ -17,6 +19,14 @@ export interface AgedStore extends Pick<Aged, 'points'> {
 export const isRepository = ({ source }: PlannedStore): boolean =>
   !('swarm-state' in source) && storeKindOf(source).isRepository;
 
+/** Whether the files of one store are among those of another, and so age with them. */
+export const isPartOf = (inner: PlannedStore, outer: PlannedStore): boolean =>
+  !isRepository(inner) &&
+  !isRepository(outer) &&
+  isDeepStrictEqual({ ...inner.location, path: '' }, { ...outer.location, path: '' }) &&
+  isWithin(inner.location.path || '/', outer.location.path || '/') &&
+  (inner.location.path !== outer.location.path || inner.copy > outer.copy);
+
 /** @param targets all of the drill */
 export async function ageStore(
   run: InDirectory,
@@ -24,7 +34,7 @@ export async function ageStore(
   targets: readonly Target[],
   interval: Interval,
 ): Promise<AgedStore> {
-  const { field, env, address, pattern } = store;
+  const { field, env, address, pattern, nodePath } = store;
   if (isRepository(store))
     return age(run, interval, { tool: field, env }).then(
       ({ points }) => ({ points, unaged: [] }),
@@ -37,7 +47,11 @@ export async function ageStore(
     );
   const own = targets.filter(isFromBackup).filter(({ from }) => collectedOf(from)?.address === address);
   const inDirectory = field === 'directory' ? own : [];
-  const relative = ({ path }: { readonly path: string }): string => partsOf(path).join('/');
+  // A target may name the directory again.
+  const relative = ({ path }: { readonly path: string }): string =>
+    partsOf(nodePath !== undefined && isWithin(path, nodePath) ? path.slice(nodePath.length) : path).join(
+      '/',
+    );
   const tree = {
     root: '.',
     data: inDirectory.filter((one) => one.kind === 'files' && !one.forRunbook).map(relative),

@@ -20,7 +20,7 @@ HOUR, DAY = 3600, 86400
 NOW, SHIFT = time.time(), REQUEST["days"] * DAY
 # The job may run in any time zone.
 MOMENTS = [at + zone * HOUR - days * DAY for zone in (0, 14, -12) for days in REQUEST["aged"] for at in (NOW, REQUEST["since"])]
-ORDERS = ("Ymd", "dmY", "mdY", "ymd", "dmy", "mdy", "dbY", "Ybd", "bdY", "dBY", "BdY")
+ORDERS = ("Ymd", "dmY", "mdY", "ymd", "dmy", "mdy", "dbY", "Ybd", "bdY", "dBY", "BdY", "md", "dm")
 DATES = [gap.join(f"%{part}" for part in order) for order in ORDERS for gap in ("-", "_", ".", "/", " ", "")]
 # A checksum, as in a repository, may contain any digits.
 HASH = re.compile(r"[0-9a-f]{32}")
@@ -56,7 +56,7 @@ def earlier(name):
             return EARLIER[text]
         return str(int(text) - SHIFT) if min(MOMENTS) <= int(text) <= NOW + HOUR else text
 
-    return name if HASH.search(name) else NAMED.sub(shift, name)
+    return NAMED.sub(shift, name)
 
 
 def numbered_days(root, patterns):
@@ -101,8 +101,11 @@ class Tree:
 
     def rename(self, path):
         # A tool such as pgBackRest finds its backups by names with a time, which no later night needs again.
-        if self.has_catalogue and WITH_TIME.search(path):
-            return path
+        directory, name = os.path.split(path)
+        if HASH.search(name) or (self.has_catalogue and WITH_TIME.search(name)):
+            return os.path.join(self.rename(directory), name)
+        if HASH.search(directory) or (self.has_catalogue and WITH_TIME.search(directory)):
+            return os.path.join(self.rename(directory), self.rename(name))
         for old, new in self.numbered.items():
             path = re.sub(rf"(?<![^/]){re.escape(old)}(?![^/])", lambda _, new=new: new, path)
         return earlier(path)
@@ -134,7 +137,7 @@ class Tree:
             return False
         with open(os.path.join(self.root, path), errors="replace") as file:
             text = file.read()
-        return earlier(text) != text
+        return earlier(text) != text and not HASH.search(text)
 
     def relink(self, link, seen):
         """Returns the inode of the link."""

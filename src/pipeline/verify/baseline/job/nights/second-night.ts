@@ -22,6 +22,8 @@ export interface SecondNight {
   readonly marker: string;
   /** The restored files that the second run did not write. */
   readonly untouched: readonly { readonly subject: string; readonly path: string }[];
+  /** The targets that are plain copies of directories, whose times don't show when the job wrote them. */
+  readonly copies: readonly string[];
   /** What the lab could not make a day older. */
   readonly unaged: readonly string[];
 }
@@ -55,16 +57,24 @@ export const secondNightRestored = (night: SecondNight | undefined): Check => ({
   observe: async () => (night ? judge(night) : notChecked(found('one-night-only'))),
 });
 
-function judge({ data, marker, untouched, unaged, ...snapshots }: SecondNight): ReturnType<typeof observed> {
+function judge({
+  data,
+  marker,
+  untouched,
+  unaged,
+  copies,
+  ...snapshots
+}: SecondNight): ReturnType<typeof observed> {
   const [before, after] = [listMarkers(data, snapshots.before), listMarkers(data, snapshots.after)];
   const faults: Finding[] = [];
-  const returning: string[] = [];
+  const [returning, unmarked]: [string[], string[]] = [[], []];
   let compared = 0;
   // Without any marker, the comparison with the baseline says what is missing.
   for (const [subject, ids] of listMarkers(data, snapshots.restored)) {
     const expected = [SECOND_NIGHT, marker].filter((id) =>
       [before, after].every((one) => one.get(subject)?.includes(id)),
     );
+    if (expected.length > 0 && ids.length === 0 && copies.includes(subject)) unmarked.push(subject);
     if (expected.length === 0 || ids.length === 0) continue;
     compared++;
     const missing = expected.filter((id) => !ids.includes(id));
@@ -79,9 +89,11 @@ function judge({ data, marker, untouched, unaged, ...snapshots }: SecondNight): 
   if (first && unaged.length > 0) return unproven(found('not-aged', { unaged, error: first.text }));
   if (!first && untouched.length > 0)
     return unproven(untouched.map((one) => found('not-written-again', one)));
-  const findings =
-    returning.length > 0
-      ? [{ ...found('removed-data-returns', { subjects: returning }), is: 'remark' as const }]
-      : [];
-  return observed({ compared, differences: faults, findings });
+  const warnings = [
+    ...(returning.length > 0 ? [found('removed-data-returns', { subjects: returning })] : []),
+    ...(unmarked.length > 0 ? [found('second-night-not-seen', { subjects: unmarked })] : []),
+  ];
+  const findings = warnings.map((one) => ({ ...one, is: 'remark' as const }));
+  const [reason] = compared === 0 ? warnings : [];
+  return reason ? notChecked(reason, { findings }) : observed({ compared, differences: faults, findings });
 }

@@ -32,6 +32,10 @@ export const found = defineFindings({
     text: `data that was deleted between the two nights is restored with ${few(subjects)}`,
     advice: 'If deleted data must stay deleted, let the job write each backup to a new directory',
   }),
+  'second-night-not-seen': ({ subjects }: { subjects: readonly string[] }) => ({
+    text: `the job leaves out the markers of ${few(subjects)}, so the drill cannot see whether its second night saved changed data`,
+    advice: 'Let the job save the whole directory with its hidden files, or the whole database',
+  }),
   'not-written-again': ({ subject, path }: { subject: string; path: string }) => ({
     text: `the second run of the backup job did not write ${path} again, and no marker shows whether ${subject} would get a new backup after a change`,
     advice:
@@ -67,12 +71,12 @@ export const found = defineFindings({
   'job-needs-no-connection': ({ servers }: { servers: readonly string[] }) =>
     `this failure does not apply: the job made a complete backup although ${few(servers)} refused connections`,
   'no-earlier-backup': ({ subject, path }: { subject: string; path: string }) => ({
-    text: `the backup job keeps no earlier backup of ${subject}: one run after the damage overwrote or deleted the last good one (${path})`,
+    text: `the backup job keeps no earlier backup of ${subject}: each run overwrites or deletes the one before (${path}), so damage that is noticed late can't be repaired`,
     advice:
       'Keep several backups: put the date in their names, or use `rsync --link-dest`, restic or borg. If the storage keeps versions itself, add `{ name: noticed-late, skip: <reason> }` to `disaster`',
   }),
   'earlier-backup-in-pieces': ({ subject, path }: { subject: string; path: string }) => ({
-    text: `the storage still has the files of the last good backup of ${subject}, but as increments that swarm-drill cannot apply to ${path}`,
+    text: `the storage still has files of the last good backup of ${subject}, but swarm-drill cannot put ${path} together from them`,
     advice: 'Test that restore by hand, and add `{ name: noticed-late, skip: <reason> }` to `disaster`',
   }),
 });

@@ -10,6 +10,7 @@ export const samples: Samples<typeof found> = {
   'first-night-only': [{ subject: 'db' }],
   'changes-not-backed-up': [{ subject: 'uploads', lacks: 'changed' }],
   'removed-data-returns': [{ subjects: ['uploads'] }],
+  'second-night-not-seen': [{ subjects: ['uploads'] }],
   'not-written-again': [dump],
   'not-aged': [
     { unaged: ['the date in /mnt/backups/last-run'], error: 'the backup job backup.sh exited with code 1' },
