@@ -245,6 +245,70 @@ comments-changed:
         - the comment on table public.orders
       total: 1
     text: "database shop differs in 1 comment: the comment on table public.orders"
+commits-kept-by-chance:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      settings:
+        - name: fsync
+          value: off
+          safe: on
+    text: db lost no commit in this power cut, but may in the next, because it runs with `fsync=off` (deploy/shop.yml, line 3)
+    advice: Run db with `fsync=on`. To accept the loss of the last commits, set `rpo` on the entry `power-cut` in `disaster`
+commits-lost:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      settings:
+        - name: fsync
+          value: off
+          safe: on
+      lost: 20
+      seconds: 1.5
+    text: db lost 20 acknowledged commits in the power cut, because it runs with `fsync=off` (deploy/shop.yml, line 3)
+    advice: Run db with `fsync=on`. To accept the loss of the last commits, set `rpo` on the entry `power-cut` in `disaster`
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      settings: []
+      lost: 20
+      seconds: 1.5
+    text: db lost 20 acknowledged commits in the power cut (deploy/shop.yml, line 3)
+    advice: Remove whatever keeps db from syncing its log to disk, such as a setting or eatmydata. To accept the loss of the last commits, set `rpo` on the entry `power-cut` in `disaster`
+commits-lost-beyond-rpo:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      settings:
+        - name: fsync
+          value: off
+          safe: on
+      lost: 20
+      seconds: 1.5
+      rpo: 1
+    text: "db lost 20 acknowledged commits in the power cut, because it runs with `fsync=off`: those of the last 1.5 s, which is more than the RPO of 1.0 s (deploy/shop.yml, line 3)"
+    advice: Run db with `fsync=on`
+commits-lost-within-rpo:
+  - params:
+      service: db
+      at: deploy/shop.yml, line 3
+      settings:
+        - name: fsync
+          value: off
+          safe: on
+      lost: 20
+      seconds: 1.5
+    text: db lost 20 acknowledged commits in the power cut, because it runs with `fsync=off`, which the RPO of this failure allows (deploy/shop.yml, line 3)
+    advice: Run db with `fsync=on`
+commits-not-comparable:
+  - params:
+      service: db
+    text: db also lacks data that was on disk before the power cut, so its last commits can't be judged
+commits-refused:
+  - params:
+      service: replica
+      error: cannot execute CREATE SCHEMA in a read-only transaction
+    text: replica did not accept the drill's commits before the power cut (cannot execute CREATE SCHEMA in a read-only transaction)
 counter-lower:
   - params:
       database: database shop

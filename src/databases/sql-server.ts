@@ -71,6 +71,8 @@ export interface SqlServer {
   readonly notCompared: string;
   /** For the records of a drill: its name, and the statements that create it unless it is there. */
   readonly ownTable: { readonly name: string; readonly create: string };
+  /** Prints a line for each setting with which a commit is acknowledged before it is on disk: `<name> <value> <safe value>`. */
+  readonly listUnsafeSettings: string;
   /** Starts a client that reads statements from its input, and ends when one fails. */
   readonly startClient: (account: SqlAccount) => Promise<SqlClient>;
   /** Set if the `pg` library can talk to the server. @param dial connects to a port of its container */

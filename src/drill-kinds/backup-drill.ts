@@ -27,7 +27,7 @@ export type BackupDrillDefinition<A = NamedAftermath> = Omit<
     readonly disaster?: BackupDrillInput['disaster'] | Failure<A>['disaster'];
     /** Default: that of the named failure, or `app.restore()` after a function. */
     readonly recover?: Failure<A>['recover'];
-    readonly nodes?: BackupDrillInput['nodes'] & Pick<Topology, 'limitedDisks'>;
+    readonly nodes?: BackupDrillInput['nodes'] & Pick<Topology, 'limitedDisks' | 'dataDisks'>;
   };
 
 /**
@@ -46,7 +46,7 @@ export const backupDrill = <A = NamedAftermath>({
 }: BackupDrillDefinition<A>): Promise<Drill> => {
   const file = callingFile();
   const isFunction = typeof seed === 'function';
-  const { limitedDisks, ...numbers } = nodes ?? {};
+  const { limitedDisks, dataDisks, ...numbers } = nodes ?? {};
   const parsed = BackupDrill.safeParse(
     {
       ...fields,
@@ -65,13 +65,14 @@ export const backupDrill = <A = NamedAftermath>({
     verify,
     recover,
     limitedDisks,
+    dataDisks,
     ...(isFunction && { seed }),
     ...(typeof disaster === 'function' && { disaster }),
   };
   if (parsed.data.backup) return declareJobDrill(file, parsed.data, own);
-  if (recover ?? limitedDisks)
+  if (recover ?? limitedDisks ?? dataDisks)
     throw usage(
-      `${file}: the option \`${recover ? 'recover' : 'nodes.limitedDisks'}\` works only in a drill that runs a backup job (the \`backup\` field)`,
+      `${file}: the option \`${recover ? 'recover' : `nodes.${limitedDisks ? 'limitedDisks' : 'dataDisks'}`}\` works only in a drill that runs a backup job (the \`backup\` field)`,
       'Add a backup job in `backup`, or remove the option.',
     );
   if (verify)

@@ -261,6 +261,8 @@ export type JournalEvent = { readonly t: number } & (
   | { readonly event: 'mark'; readonly mark: Mark; readonly at: string }
   /** The drill paused the recovery for this long to inspect it. That time is not part of the RTA. */
   | { readonly event: 'paused'; readonly seconds: number }
+  /** The nodes lose their power now. Unless the lab `dropsWrites` that are not synced, that is only a process crash. */
+  | { readonly event: 'power-cut'; readonly dropsWrites: boolean }
   | { readonly event: 'proof'; readonly rows: readonly ProofRow[] }
   /** Which acknowledged writes the restored workload still has. */
   | { readonly event: 'surviving'; readonly ids: readonly string[] }

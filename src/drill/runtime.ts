@@ -34,7 +34,7 @@ export interface Runtime {
   /** Starts the swarm that the drill begins with. */
   startSwarm(site: Site, topology: Topology, addressPool: AddressPool | undefined): Promise<Swarm>;
   /** Starts one node that is in no swarm. */
-  startMachine(site: Site): Promise<Swarm>;
+  startMachine(site: Site, topology: Topology): Promise<Swarm>;
   /** Opens a vault that shares nothing with the site. */
   openVault(
     site: Site,

@@ -12,7 +12,9 @@ export const needsSwarm = ({ isProject, runbook }: Conditions): boolean =>
   !isProject || runbook !== undefined;
 
 export const startNodes = (runtime: Runtime, site: Site, plan: Conditions): Promise<Swarm> =>
-  needsSwarm(plan) ? runtime.startSwarm(site, plan.topology, plan.addressPool) : runtime.startMachine(site);
+  needsSwarm(plan)
+    ? runtime.startSwarm(site, plan.topology, plan.addressPool)
+    : runtime.startMachine(site, plan.topology);
 
 /**
  * The provision phase. When a watched drill starts its nodes again, it reuses the site.

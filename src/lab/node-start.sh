@@ -27,25 +27,39 @@ if ! iptables -nL >/dev/null 2>&1; then
   fi
 fi
 
-# Mount the parts of the disk with a limited size, which are file systems in files.
+# Mounts the file system in the file $1 at $2. The kernel releases the loop device when the node's last process ends.
+mount_file() {
+  # The kernel may pick a loop device that did not exist when this container was created.
+  number=$(($(find /sys/block/ -name 'loop*' | wc -l) + 32))
+  while [ $number -gt 0 ]; do
+    number=$((number - 1))
+    [ -e /dev/loop$number ] || mknod /dev/loop$number b 7 $number || return
+  done
+  mount -t ext4 -o loop "$1" "$2"
+}
+
+# Mount the parts of the disk with a limited size.
 for part in swarm all; do
   file=/var/lib/docker/limited/$part
   [ -f "$file" ] || continue
-  # The kernel may pick a loop device that did not exist when this container was created.
-  number=0
-  while [ $number -lt 64 ]; do
-    [ -e /dev/loop$number ] || mknod /dev/loop$number b 7 $number
-    number=$((number + 1))
-  done
   directory=/var/lib/docker
   [ $part = all ] || directory=/var/lib/docker/swarm
-  mount -t ext4 -o loop "$file" "$directory" || {
+  mount_file "$file" "$directory" || {
     echo "this machine can not limit the disk of a node: mounting a file as a loop device failed" >&2
     exit 1
   }
 done
 
-# The directories of databases that database-folders.ts has put on the disk.
+# Mount the data disk (see data-disk.ts) over its own file. A node can do without a new one, but not without one that has its data.
+file=/var/lib/docker/folders/.disk
+if [ -f $file.new ]; then
+  mv $file.new $file
+  mount_file $file /var/lib/docker/folders || rm $file
+elif [ -f $file ]; then
+  mount_file $file /var/lib/docker/folders
+fi
+
+# The directories that data-disk.ts and database-folders.ts have put there.
 if [ -f /var/lib/docker/folders/.mounted ]; then
   while IFS= read -r top; do
     mkdir -p "$top"

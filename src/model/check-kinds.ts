@@ -157,6 +157,7 @@ export type CheckKind =
   | 'baseline-files'
   | 'one-moment'
   | 'no-live-copy'
+  | 'commits-survive'
   | 'works-as-before'
   | 'backup-recent'
   | 'files-arrived'

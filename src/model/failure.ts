@@ -13,5 +13,16 @@ export const DisasterFact = z.object({
   name: z.string().describe('as in `disaster`, such as `power-cut`'),
   notTested: z.string().optional().describe('what the lab cannot simulate of this failure, as a sentence'),
   skipped: z.array(SkippedFailure).optional().describe('the failures that `disaster` leaves out'),
+  isProcessCrash: z
+    .literal(true)
+    .optional()
+    .describe('set if the lab could only kill processes for a power cut'),
 });
 export type DisasterFact = Fact<typeof DisasterFact>;
+
+/** What is left of a power cut on an engine that can't drop writes. */
+export const PROCESS_CRASH = {
+  isProcessCrash: true,
+  notTested:
+    'Unsynced writes were not tested: the lab could not put the volumes on a loop device, so it only killed the processes.',
+} as const;

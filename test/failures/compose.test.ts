@@ -93,13 +93,7 @@ await testVariants({
     expected: {
       '.volume-removed.db': green('db'),
       '.volume-removed.uploads': green('uploads'),
-      '.power-cut': {
-        verdict: 'recovered',
-        more: (report) => {
-          green().more?.(report);
-          expect(report.job?.disaster?.notTested).toMatch(/^Unsynced writes were not tested/);
-        },
-      },
+      '.power-cut': green(),
       '.stack-removed': green(),
     },
   },

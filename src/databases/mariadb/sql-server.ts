@@ -70,6 +70,8 @@ export const MARIADB_SERVER: SqlServer = {
     name: `${OWN_SCHEMA}_writes`,
     create: `CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}_writes (id varchar(100) PRIMARY KEY) ENGINE = InnoDB;`,
   },
+  listUnsafeSettings:
+    "SELECT concat('innodb_flush_log_at_trx_commit ', @@innodb_flush_log_at_trx_commit, ' 1') FROM DUAL WHERE @@innodb_flush_log_at_trx_commit IN (0, 2);",
   startClient: async (account) => startClient(await findServer(account), account.database),
 };
 

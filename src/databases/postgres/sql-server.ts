@@ -74,6 +74,8 @@ export const POSTGRES_SERVER: SqlServer = {
     name: `${OWN_SCHEMA}.writes`,
     create: `CREATE SCHEMA IF NOT EXISTS ${OWN_SCHEMA}; CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}.writes (id text PRIMARY KEY);`,
   },
+  listUnsafeSettings:
+    "SELECT name || ' off on' FROM pg_settings WHERE name IN ('fsync', 'synchronous_commit') AND setting = 'off';",
   startClient: async (account) => startClient(await findServer(account), account.database),
   connectPg,
 };

@@ -101,15 +101,18 @@ async function checkCopies(
 }
 
 function checkSurvival(
-  { recovery, failure, anonymous, saving }: AfterDisaster,
+  { recovery, failure, anonymous, saving, commits }: AfterDisaster,
   restored: TargetGroup,
 ): Check[] {
   const { session, drill, containers: before, beforeRestore } = recovery;
   const run = currentRun();
   const rpo = run?.options.objectives.rpo ?? run?.drill.plan.objectives.rpo;
-  const ofServers = saving
-    .filter(({ service }) => failure.isCrash && !restored.servers.includes(service.fullName))
-    .map((server) => savesInTime(server, rpo));
+  const ofServers = [
+    ...(commits?.checks(restored.servers) ?? []),
+    ...saving
+      .filter(({ service }) => failure.isCrash && !restored.servers.includes(service.fullName))
+      .map((server) => savesInTime(server, rpo)),
+  ];
   const isRestored = ({ mount, container }: AnonymousData): boolean =>
     restored.servers.includes(container.service.fullName) ||
     restored.mounts.some(({ source }) => source === mount?.source) ||

@@ -27,6 +27,11 @@ export class DrilledApp extends RunningApp {
     this.#recovery = recovery;
   }
 
+  /** @internal */
+  get recovery(): Recovery {
+    return this.#recovery;
+  }
+
   /**
    * Runs a command in a container of the service, and first waits for one: a recovery may just have started
    * it.

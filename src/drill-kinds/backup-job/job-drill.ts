@@ -7,7 +7,6 @@ import { toDrillFile } from '../../drill/file-name.ts';
 import { DEFAULT_TAGS } from '../../drill/tags.ts';
 import type { Topology } from '../../lab/swarm/name-nodes.ts';
 import type { SkippedFailure } from '../../model/failure.ts';
-import { UNSYNCED_WRITES } from '../../pipeline/verify/baseline/job/wording.ts';
 import { once } from '../../support/once.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { pointToJobOutput } from '../../model/job-output.ts';
@@ -40,6 +39,7 @@ export interface JobFunctions extends OwnFailure {
   readonly seed?: ((app: RunningApp) => Promise<unknown>) | undefined;
   readonly verify?: Verify | undefined;
   readonly limitedDisks?: Topology['limitedDisks'] | undefined;
+  readonly dataDisks?: boolean | undefined;
 }
 
 /** @returns the first of the file's drills @throws DrillError `usage` */
@@ -57,7 +57,7 @@ export async function declareJobDrill(
   const needs = once(() => checkJobNeeds(drill));
   const names = drill.read.stacks.map(({ name }) => name).join(', ');
   const [first] = failures.map((failure, index) => {
-    const { name, label, variant, isCrash } = failure;
+    const { name, label, variant } = failure;
     const plan = {
       ...planOf(drill, failure, own),
       ...nameAndTag(file, written, failure, failures.length),
@@ -65,7 +65,6 @@ export async function declareJobDrill(
       ...(written.disaster !== undefined && {
         disaster: {
           name,
-          ...(isCrash && { notTested: UNSYNCED_WRITES }),
           ...(skipped.length > 0 && { skipped }),
         },
       }),
@@ -82,7 +81,7 @@ export async function declareJobDrill(
 function planOf(
   drill: JobDrill,
   failure: PlannedFailure,
-  { verify, limitedDisks }: JobFunctions,
+  { verify, limitedDisks, dataDisks = failure.isCrash }: JobFunctions,
 ): JobPlan<Seeded, TakenBackup, AfterDisaster> {
   const { read, storage, job } = drill;
   const conditions = describeConditions(read);
@@ -92,7 +91,11 @@ function planOf(
     kind: 'backup-job',
     ...conditions,
     failure: failure.label,
-    topology: { ...conditions.topology, ...(limitedDisks && { limitedDisks }) },
+    topology: {
+      ...conditions.topology,
+      ...(limitedDisks && { limitedDisks }),
+      ...(dataDisks && { dataDisks }),
+    },
     objectives: { ...conditions.objectives, ...failure.objectives },
     images: [...new Set([...job.images, ...conditions.images, ...orchestratorOf(read).images])],
     inOwnWords: (message) =>

@@ -16,6 +16,8 @@ import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-
 import { step, withoutFacts } from '../../support/trace.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { DrilledApp } from './drilled-app.ts';
+import type { PowerCut } from './failures/power-cut.ts';
+import type { LastCommits } from './last-commits.ts';
 import type { JobDrill } from './read-job.ts';
 import { keepShares } from './recovery/network-storage.ts';
 import { Recovery } from './recovery/recovery.ts';
@@ -37,6 +39,8 @@ export interface AfterDisaster extends OnSwarm {
   readonly damaged: readonly string[];
   readonly saving: readonly SavingServer[];
   readonly anonymous: readonly AnonymousData[];
+  /** Set after a power cut that has dropped unsynced writes. */
+  readonly commits: LastCommits | undefined;
 }
 
 interface Context {
@@ -63,6 +67,7 @@ export async function strike(failure: PlannedFailure, context: Context): Promise
   const struck = {
     saving,
     anonymous,
+    commits: failure.isCrash && (aftermath as PowerCut).commits,
     failure,
     app,
     recovery,

@@ -83,11 +83,12 @@ export async function verifyJob(
     async surviving(ids, results) {
       const found = survivingMarkers((await compared()).snapshot, ids);
       const hasLoss = results.some(({ kind, result }) => result === 'fail' && kind?.startsWith('baseline-'));
-      if (hasLoss) return found;
+      const commits = (await struck.commits?.surviving()) ?? [];
+      if (hasLoss) return [...found, ...commits];
       // The comparison found no loss, so a missing marker is none either: a job may save only the subdirectories
       // that have data, and a server without SQL gets no marker.
       if (whole) return [...new Set([backup.marker, ...found])];
-      return stacks.found.stored.length > 0 ? [backup.marker] : ids;
+      return stacks.found.stored.length > 0 ? [backup.marker] : [...ids, ...commits];
     },
     coverage: (results) => coverageOfStack(restored, results),
   };

@@ -21,6 +21,8 @@ export interface VerdictFacts {
   readonly stored?: boolean;
   /** Whether it restored dumps alone. */
   readonly hasNoApplication?: boolean;
+  /** Set after a power cut. One that drops no writes is only a process crash. */
+  readonly powerCut?: { readonly dropsWrites: boolean } | undefined;
   readonly basis: Basis;
   readonly objectives: RecordedObjectives;
   readonly actual: Actual;
@@ -195,8 +197,9 @@ function recoveredReason(facts: VerdictFacts): string {
   } = facts;
   const { rtaSeconds, lostWrites, lostBeforeBackup, acknowledgedWrites } = actual;
   const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds)} allowed`;
-  const time = rtaSeconds === null ? 'recovered' : `recovered in ${formatSeconds(rtaSeconds)}${allowed}`;
-  const when = lostBeforeBackup === 0 ? ', all from after the backup began' : '';
+  const recovered = facts.powerCut?.dropsWrites === false ? 'recovered from a process crash' : 'recovered';
+  const time = rtaSeconds === null ? recovered : `${recovered} in ${formatSeconds(rtaSeconds)}${allowed}`;
+  const when = lostBeforeBackup === 0 && !facts.powerCut ? ', all from after the backup began' : '';
   const passed = `${count(checks.filter((check) => check.result === 'pass').length, 'check')} passed`;
   const writes =
     lostWrites === null
@@ -205,7 +208,7 @@ function recoveredReason(facts: VerdictFacts): string {
         ? 'no acknowledged write lost'
         : `${lostWrites === acknowledgedWrites ? 'all ' : ''}${count(lostWrites, 'acknowledged write')} lost${when}`;
   // Those writes are made to be lost: they show that the data came from the backup.
-  if (lostWrites && lostBeforeBackup === 0) {
+  if (lostWrites && lostBeforeBackup === 0 && !facts.powerCut?.dropsWrites) {
     // A stored backup is older than every write of the drill, so the writes say nothing about it.
     const result = basis.subjects ? passed : 'every write from before the backup was restored';
     return `${time}; ${result}; ${describeBasis(basis)}`;

@@ -242,6 +242,7 @@ export class Site {
     return {
       name: node.name,
       role: node.role,
+      hasDataDisk: node.hasDataDisk,
       address: this.addressOf(node),
       network: this.network,
       volume,

@@ -76,8 +76,8 @@ export class Swarm {
   }
 
   /** @internal Starts the only machine of a project of `docker compose`. Its engine is in no swarm. */
-  static async startAlone(site: Site): Promise<Swarm> {
-    const nodes = nameNodes({ managers: 1, workers: 0 });
+  static async startAlone(site: Site, { dataDisks = false }: Topology): Promise<Swarm> {
+    const nodes = nameNodes({ managers: 1, workers: 0, dataDisks });
     return new Swarm(site, await step('start the machine', () => site.startNodes(nodes)));
   }
 
@@ -187,7 +187,7 @@ export class Swarm {
 
   /** @internal Returns where this process finds the files of a node's volume or folder; undefined if only a container can reach them. */
   localDirectory(node: Node, source: string): string | undefined {
-    const disk = source.startsWith('/') ? undefined : this.site.localDisk(node.volume);
+    const disk = source.startsWith('/') || node.hasDataDisk ? undefined : this.site.localDisk(node.volume);
     return disk && join(disk, 'volumes', source, '_data');
   }
 

@@ -13,6 +13,7 @@ export { corruptFiles, truncateFiles, type CorruptOptions, type TruncateOptions 
 export { cutNetwork, type CutOptions } from './network/cut.ts';
 export { slowNetwork, type SlowOptions } from './network/slow.ts';
 export { removeConfigs, removeSecrets, removeServices, removeStack, type Names } from './objects.ts';
+export { cutPower, type PowerOptions } from './nodes/cut-power.ts';
 export { demoteManagers, drainNodes } from './nodes/roles.ts';
 export { changePassword, type PasswordServer } from './password.ts';
 export { rotateAuthority, rotateJoinTokens, rotateUnlockKey } from './rotate.ts';

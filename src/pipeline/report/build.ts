@@ -1,4 +1,5 @@
 // Builds a report from a journal: a pure function that accepts any prefix of a journal, so that a crash still leaves a report.
+import { PROCESS_CRASH } from '../../model/failure.ts';
 import type { JournalEvent } from '../../drill/events.ts';
 import { judge } from '../../drill/verdict/verdict.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -44,6 +45,8 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const basis = findBasis(checks, plan?.stored === true, production?.nodesWithoutManifest);
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
+  const [powerCut] = selectEvents(events, 'power-cut');
+  const isProcessCrash = powerCut?.dropsWrites === false;
   const runbooks = selectFacts(events, 'runbook');
   const outputs = selectFacts(events, 'job-output');
   const attachments = selectFacts(events, 'attachment');
@@ -66,10 +69,11 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     ...(plan && { journal: plan.journal }),
     name: plan?.name ?? name,
     title: plan?.title ?? name,
-    failureClass: plan?.failure ?? plan?.title ?? name,
+    failureClass: isProcessCrash ? 'process crash' : (plan?.failure ?? plan?.title ?? name),
     ...judge({
       stored: plan?.stored === true || plan?.job === true,
       hasNoApplication: plan?.hasNoApplication === true,
+      powerCut,
       basis,
       objectives,
       actual,
@@ -107,7 +111,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         differences,
         pausedSeconds: measurePauses(events),
         ...(plan.isProject && { isProject: true }),
-        ...(plan.disaster && { disaster: plan.disaster }),
+        ...(plan.disaster && { disaster: { ...plan.disaster, ...(isProcessCrash && PROCESS_CRASH) } }),
         ...(outputs.length > 0 && { outputs }),
       },
     }),

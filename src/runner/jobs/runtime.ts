@@ -64,7 +64,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
       return opened;
     },
     startSwarm: (ofSite, topology, addressPool) => Swarm.start(ofSite, topology, addressPool),
-    startMachine: (ofSite) => Swarm.startAlone(ofSite),
+    startMachine: (ofSite, topology) => Swarm.startAlone(ofSite, topology),
     async openVault(ofSite, scope, onArtifact, options) {
       vault = await Vault.open(ofSite, scope, onArtifact, options);
       return vault;

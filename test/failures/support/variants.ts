@@ -34,7 +34,7 @@ export interface Expected {
   readonly verdict: Verdict;
   /** The first finding. The reason has to begin with its text. */
   readonly finding?: { readonly code: string; readonly subject?: unknown; readonly params: Fields };
-  readonly more?: (report: Report) => void;
+  readonly more?: (report: Report) => unknown;
 }
 
 export const red = (code: string, { subject, ...params }: Fields = {}): Expected => ({
@@ -73,7 +73,7 @@ export async function testVariants(all: Readonly<Record<string, Variant>>): Prom
         const [first] = reasonsOf(report).filter(({ is }) => is === 'fault');
         if (finding) expect(first, report.reason).toMatchObject(finding);
         if (finding) expect(report.reason.slice(0, first?.text.length)).toBe(first?.text);
-        more?.(report);
+        await more?.(report);
       });
 }
 

@@ -22,6 +22,8 @@ export interface NodeIdentity {
   readonly role: NodeRole;
   /** Default: no limit. */
   readonly limitedDisk?: LimitedDisk | undefined;
+  /** Whether it gets a disk for its volumes that a power cut can act on, if the engine allows. Default false. */
+  readonly hasDataDisk?: boolean | undefined;
 }
 
 export interface NodeSpec extends NodeIdentity {

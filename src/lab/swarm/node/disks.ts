@@ -12,6 +12,7 @@ import { runProgram } from '../../../support/program/command.ts';
 import type { Scope } from '../../../support/scope.ts';
 import { loadTestcontainers } from '../../../support/libraries.cjs';
 import { type NodeIdentity, TEMPLATE_MOUNT } from './container.ts';
+import { commandToMakeDataDisk } from './data-disk.ts';
 
 /**
  * Makes a disk in the empty directory `$2` from the template `$1`. Leaves out the engine's identity, and networks: removing and recreating
@@ -94,7 +95,8 @@ export async function openDisks({ lab, engine, scope, labels, helper, network, a
       await Promise.all(disks.splice(0).map(removeNode));
     },
     /** Creates a disk. Closing the scope removes it, with the container of the same name. */
-    async create(disk: string, { name: node, limitedDisk }: NodeIdentity, own: Labels): Promise<void> {
+    async create(disk: string, identity: NodeIdentity, own: Labels): Promise<void> {
+      const { name: node, limitedDisk, hasDataDisk } = identity;
       disks.push(disk);
       scope.defer(`remove ${node}`, () => remove(disk));
       await volumes.create({ Name: disk, Labels: own });
@@ -105,6 +107,9 @@ export async function openDisks({ lab, engine, scope, labels, helper, network, a
         const argv = ['sh', '-c', MAKE_DISK, 'disk', pathOf(lab.template), pathOf(disk)];
         await execInContainer(engine, helper, argv);
       }
+      // The volumes would escape the limit of the whole disk.
+      if (hasDataDisk && limitedDisk?.part !== 'all')
+        await execInContainer(engine, helper, commandToMakeDataDisk(disk, pathOf(disk)));
       if (!limitedDisk) return;
       const limit = [pathOf(disk), limitedDisk.part, String(limitedDisk.bytes)];
       await execInContainer(engine, helper, ['sh', '-c', LIMIT_DISK, 'disk', ...limit]);

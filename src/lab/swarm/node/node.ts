@@ -65,6 +65,11 @@ class AnyNode {
     return this.parts.spec.volume;
   }
 
+  /** @internal Whether it was started with `dataDisks`. */
+  get hasDataDisk(): boolean {
+    return this.parts.spec.hasDataDisk === true;
+  }
+
   /** Cuts the power, and removes the disk. */
   async destroy(): Promise<void> {
     const { outer, spec, id, onDiskRemoval = [] } = this.parts;
@@ -167,7 +172,7 @@ export class Node extends AnyNode {
     return new StoppedNode(this.parts);
   }
 
-  /** Cuts the power. The disk stays. */
+  /** Kills all its processes. The disk stays, with everything that they have written. */
   async kill(): Promise<StoppedNode> {
     await step(`kill ${this.name}`, () => this.parts.outer.containers.kill(this.id));
     return new StoppedNode(this.parts);

@@ -19,7 +19,7 @@ export const stopNodes = (
   { grace = seconds(20) }: StopOptions = {},
 ): Promise<Reversible<Swarm>> => switchOff(swarm, targets, 'stop', (node) => node.stop(grace));
 
-/** Cuts the power of nodes. `undo` starts them again. */
+/** Kills every process of nodes. Unlike after `cutPower`, their unsynced writes survive. `undo` starts them again. */
 export const killNodes = (swarm: Swarm, targets: Targets): Promise<Reversible<Swarm>> =>
   switchOff(swarm, targets, 'kill', (node) => node.kill());
 

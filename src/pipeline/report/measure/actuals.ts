@@ -75,7 +75,8 @@ function measureWrites(events: readonly JournalEvent[], disaster: number | null)
   const firstLost = lost[0]?.t;
   const intact = batches.findLast(({ t }) => firstLost !== undefined && t < firstLost);
   const good = intact ?? batches[0];
-  const end = Math.max(disaster, lost.at(-1)?.t ?? 0);
+  // The disaster is marked only once the nodes have stopped.
+  const end = Math.max(selectEvents(events, 'power-cut')[0]?.t ?? disaster, lost.at(-1)?.t ?? 0);
   return {
     acknowledgedWrites: acknowledged.size,
     lostWrites: new Set(lost.map(({ id }) => id)).size,

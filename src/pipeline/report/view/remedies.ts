@@ -94,6 +94,8 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'application-answers':
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
   'services-run': READ_LOG,
+  'commits-survive':
+    'Make the database server sync each commit to disk before it acknowledges it. The backup job is not at fault.',
   'works-as-before': AFTER_FAILURE,
   'own-tests':
     'The report has the output of the command under `tests` in the drill file. To debug the tests against the restored application, run the drill with `--keep`, which leaves the lab running.',

@@ -1,10 +1,30 @@
 // The words for the mistakes of a stack, a job or a recovery that a failure reveals.
 import { defineFindings } from '../../../../model/finding.ts';
 import { formatSeconds } from '../../../../support/clock.ts';
+import { count } from '../../../../support/count.ts';
 import { listNames, type Names } from '../compare/wording.ts';
 
 /** `at` is where the service is defined: `stack.yml, line 3`. */
 type OfService = { service: string; at: string };
+
+/** A setting with which a server acknowledges a commit before it is on disk. */
+export type UnsafeSetting = { name: string; value: string; safe: string };
+type OfSettings = OfService & { settings: readonly UnsafeSetting[] };
+/** `seconds` is how long before the cut the loss began. */
+type LostCommits = OfSettings & { lost: number; seconds: number };
+
+const listSettings = ({ settings }: OfSettings, which: 'value' | 'safe'): string =>
+  settings.map((one) => `\`${one.name}=${one[which]}\``).join(' and ');
+
+const describeLoss = (loss: LostCommits): string =>
+  `${loss.service} lost ${count(loss.lost, 'acknowledged commit')} in the power cut${loss.settings.length > 0 ? `, because it runs with ${listSettings(loss, 'value')}` : ''}`;
+
+const makeDurable = (server: OfSettings): string =>
+  server.settings.length > 0
+    ? `Run ${server.service} with ${listSettings(server, 'safe')}`
+    : `Remove whatever keeps ${server.service} from syncing its log to disk, such as a setting or eatmydata`;
+
+const OR_ACCEPT = 'To accept the loss of the last commits, set `rpo` on the entry `power-cut` in `disaster`';
 
 export const found = defineFindings({
   'not-restarted': ({ service, at, isProject }: OfService & { isProject: boolean }) => ({
@@ -54,6 +74,29 @@ export const found = defineFindings({
       'Check that nothing overwrites it with an older copy, such as an entrypoint that restores at each start',
   }),
 
+  'commits-lost': (loss: LostCommits) => ({
+    text: `${describeLoss(loss)} (${loss.at})`,
+    advice: `${makeDurable(loss)}. ${OR_ACCEPT}`,
+  }),
+  'commits-lost-beyond-rpo': (loss: LostCommits & { rpo: number }) => ({
+    text: `${describeLoss(loss)}: those of the last ${formatSeconds(loss.seconds)}, which is more than the RPO of ${formatSeconds(loss.rpo)} (${loss.at})`,
+    advice: makeDurable(loss),
+  }),
+  'commits-lost-within-rpo': (loss: LostCommits) => ({
+    text: `${describeLoss(loss)}, which the RPO of this failure allows (${loss.at})`,
+    advice: makeDurable(loss),
+  }),
+  'commits-kept-by-chance': (server: OfSettings) => ({
+    text: `${server.service} lost no commit in this power cut, but may in the next, because it runs with ${listSettings(server, 'value')} (${server.at})`,
+    advice: `${makeDurable(server)}. ${OR_ACCEPT}`,
+  }),
+  'commits-refused': ({ service, error }: { service: string; error: string }) => ({
+    text: `${service} did not accept the drill's commits before the power cut (${error})`,
+  }),
+  'commits-not-comparable': ({ service }: { service: string }) => ({
+    text: `${service} also lacks data that was on disk before the power cut, so its last commits can't be judged`,
+  }),
+
   'saves-too-rarely': ({ service, at, interval, rpo }: OfService & { interval: number; rpo: number }) => ({
     text: `${service} saves a single change only after ${formatSeconds(interval)}, so a crash loses more than the RPO of ${formatSeconds(rpo)} (${at})`,
     advice: 'Start the server with `--appendonly yes`, or shorten its `save` intervals',
@@ -67,6 +110,3 @@ export const found = defineFindings({
     advice: `Start the server with \`--appendonly yes\`. If it is a cache, add \`${service}: { empty: <reason> }\` to \`restore\``,
   }),
 });
-
-export const UNSYNCED_WRITES =
-  "Unsynced writes were not tested: the drill kills processes, and the kernel's cache survives.";

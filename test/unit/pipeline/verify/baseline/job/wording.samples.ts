@@ -3,6 +3,8 @@ import type { Samples } from '../../../../../support/findings.ts';
 
 const db = { service: 'db', at: 'deploy/shop.yml, line 3' };
 const cache = { service: 'sessions', at: 'deploy/shop.yml, line 20' };
+const unsafe = { ...db, settings: [{ name: 'fsync', value: 'off', safe: 'on' }] };
+const loss = { lost: 20, seconds: 1.5 };
 const elsewhere = { mount: 'volume uploads', node: 'worker-1', jobNode: 'manager-1' };
 
 export const samples: Samples<typeof found> = {
@@ -18,6 +20,17 @@ export const samples: Samples<typeof found> = {
     { subject: 'volume uploads', names: [], total: 0 },
   ],
   'data-rolled-back': [{ subject: 'volume uploads' }],
+  'commits-lost': [
+    { ...unsafe, ...loss },
+    { ...db, settings: [], ...loss },
+  ],
+  'commits-lost-beyond-rpo': [{ ...unsafe, ...loss, rpo: 1 }],
+  'commits-lost-within-rpo': [{ ...unsafe, ...loss }],
+  'commits-kept-by-chance': [unsafe],
+  'commits-refused': [
+    { service: 'replica', error: 'cannot execute CREATE SCHEMA in a read-only transaction' },
+  ],
+  'commits-not-comparable': [{ service: 'db' }],
   'saves-too-rarely': [{ ...cache, interval: 3600, rpo: 300 }],
   'saves-periodically': [{ service: 'sessions', interval: 3600 }],
   'never-saves': [cache],
