@@ -48,6 +48,7 @@ describe(
       await writeFile(join(host.home, 'drills/example.drill.yml'), drill);
       const { exitCode, stdout, stderr } = await host.swarmDrill(['run', 'example']);
       expect(exitCode, stdout + stderr).toBe(0);
+      expect(stdout).not.toContain('process crash');
     }
 
     test.for(FAILURES)('the example recovers from %s', async (failure) => {
