@@ -1,12 +1,12 @@
 // Lets days pass between two runs of the job, by making everything that it has written older.
-import { age } from '../../../pipeline/backup/storage/ageing/age.ts';
+import { age, type Tree } from '../../../pipeline/backup/storage/ageing/age.ts';
 import { inHelper } from '../../../pipeline/backup/storage/directories.ts';
 import type { OpenStorage } from '../../../pipeline/backup/storage/open-storage.ts';
 import type { Session } from '../../../pipeline/deploy/session.ts';
 import { count } from '../../../support/count.ts';
 import { step } from '../../../support/trace.ts';
 import type { JobDrill } from '../read-job.ts';
-import { findWorkingTrees } from './working-trees.ts';
+import { findWorkingTrees, pathIn } from './working-trees.ts';
 
 export class Calendar {
   /** What is as new as before. The job may take the next night for the same one. */
@@ -38,7 +38,9 @@ export class Calendar {
       const stamps: string[] = [];
       for (const { node, trees } of await findWorkingTrees(this.#drill, this.#session, this.#since)) {
         const aged = await age(inHelper(node), interval, { trees });
-        stamps.push(...aged.stamps.map(([index, path]) => `the date in ${trees[index]?.shownAs}/${path}`));
+        stamps.push(
+          ...aged.stamps.map(([index, path]) => `the date in ${pathIn(trees[index] as Tree, path)}`),
+        );
       }
       return stamps;
     };

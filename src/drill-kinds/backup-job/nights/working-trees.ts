@@ -18,11 +18,6 @@ import { isWithin } from '../../../project/mounts/project.ts';
 import { readNames } from '../../../support/dates-in-names.ts';
 import type { JobDrill } from '../read-job.ts';
 
-/** Its root is a path in a helper that shares the node's processes. */
-interface WorkingTree extends Tree {
-  readonly shownAs: string;
-}
-
 const DATA_ROOT = '/var/lib/docker';
 const TWO_DAYS = 2 * 24 * 3600;
 
@@ -30,12 +25,16 @@ const TWO_DAYS = 2 * 24 * 3600;
 const onNode = (source: string): string =>
   source.startsWith('/') ? source : source.replace(/^[^/]+/, (name) => `${DATA_ROOT}/volumes/${name}/_data`);
 
-/** @param since in seconds; older files are not the job's */
+/** Returns the path that the job sees. @param path relative to the tree */
+export const pathIn = ({ root }: Tree, path: string): string =>
+  posix.join('/', root.replace(/^\/proc\/\d+\/root/, ''), path);
+
+/** The roots are paths in a helper that shares the node's processes. @param since in seconds; older files are not the job's */
 export async function findWorkingTrees(
   { read, storage, layout, declarations }: JobDrill,
   session: Session,
   since: number,
-): Promise<{ readonly node: Node; readonly trees: readonly WorkingTree[] }[]> {
+): Promise<{ readonly node: Node; readonly trees: readonly Tree[] }[]> {
   // A script can run commands in any service.
   const services = storage.hasScript
     ? servicesOf(session)
@@ -65,7 +64,7 @@ const listWritable = ({ mounts }: ServiceFacts, { stacks }: Session): string[] =
   });
 
 /** Walking a whole image would take too long, so only directories with a new file that has a date of these days count. */
-async function inLayer({ node, inspection }: StackContainer, since: number): Promise<WorkingTree[]> {
+async function inLayer({ node, inspection }: StackContainer, since: number): Promise<Tree[]> {
   const dated = (await node.engine.containers.changes(inspection.Id)).filter(({ Path }) => {
     const [{ date } = {}] = readNames([{ name: posix.basename(Path) }]);
     return date !== undefined && date.at / 1000 > since - TWO_DAYS;
@@ -80,19 +79,13 @@ async function inLayer({ node, inspection }: StackContainer, since: number): Pro
 }
 
 /** @param pid of a process that sees the paths @param others directories that are not the job's to work in */
-const toTrees = (
-  pid: number,
-  paths: readonly string[],
-  others: readonly string[],
-  since: number,
-): WorkingTree[] =>
+const toTrees = (pid: number, paths: readonly string[], others: readonly string[], since: number): Tree[] =>
   [...new Set(paths)]
     .filter(
       (path, _, all) => ![...others, ...all.filter((one) => one !== path)].some((one) => isWithin(path, one)),
     )
     .map((path) => ({
       root: `/proc/${pid}/root${path}`,
-      shownAs: path.replace(/\/$/, ''),
       excluded: others.filter((one) => isWithin(one, path)).map((one) => posix.relative(path, one)),
       since,
     }));
