@@ -25,6 +25,8 @@ DATES = [gap.join(f"%{part}" for part in order) for order in ORDERS for gap in (
 # A checksum, as in a repository, may contain any digits.
 HASH = re.compile(r"[0-9a-f]{32}")
 LONGEST_STAMP = 256
+# `borg recreate` records the host on which it runs, and has no option for that.
+BORG_ON_HOST = "import socket, sys; host = sys.argv.pop(1); socket.gethostname = lambda: host; from borg.archiver import main; main()"
 
 
 def spell(form, at):
@@ -187,12 +189,13 @@ def age_borg():
     """Yields the old and the new name of each archive, the oldest first."""
     if not os.path.exists("config"):
         return
-    for archive in json.loads(run("borg", "list", "--json", "--format", "{comment}"))["archives"]:
+    for archive in json.loads(run("borg", "list", "--json", "--format", "{comment}{hostname}"))["archives"]:
         old, new = archive["name"], earlier(archive["name"])
         if new != old:
             run("borg", "rename", f"::{old}", new)
         # Without a comment, older versions see nothing to do.
-        run("borg", "recreate", "--timestamp", time_before(archive["time"], "%FT%T"), f"--comment={archive['comment']}", f"::{new}")
+        options = ["--timestamp", time_before(archive["time"], "%FT%T"), f"--comment={archive['comment']}"]
+        run(sys.executable, "-c", BORG_ON_HOST, archive["hostname"], "recreate", *options, f"::{new}")
         yield old, new
 
 
