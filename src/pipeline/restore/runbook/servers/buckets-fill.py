@@ -1,7 +1,9 @@
 """Moves the files below /vault/new/<bucket> into their buckets, each with its time, by which scripts find the newest."""
 
+import json
 import os
 import shutil
+from contextlib import suppress
 
 from swift.common.internal_client import InternalClient
 
@@ -12,10 +14,23 @@ with open(CONFIG, "w") as config:
 inside = InternalClient(CONFIG, "the drill", request_tries=3)
 
 
+def read_metadata(path, changed_at):
+    """rclone records the time of the original file. That ages with the object, or its next sync would write the object again."""
+    if "user.object" not in os.listxattr(path):
+        return {}
+    kept = json.loads(os.getxattr(path, "user.object"))
+    shift = round(changed_at - float(kept.pop("x-timestamp")))
+    with suppress(KeyError, ValueError):
+        seconds, dot, fraction = kept["x-object-meta-mtime"].partition(".")
+        kept["x-object-meta-mtime"] = f"{int(seconds) + shift}{dot}{fraction}"
+    return kept
+
+
 def move(bucket, path):
     with open(path, "rb") as file:
         found = os.fstat(file.fileno())
         headers = {"Content-Length": str(found.st_size), "X-Timestamp": f"{max(found.st_mtime, 1):.5f}"}
+        headers |= read_metadata(path, found.st_mtime)
         inside.upload_object(file, ACCOUNT, bucket, os.path.relpath(path, f"{NEW}/{bucket}"), headers, acceptable_statuses=(2,))
     os.remove(path)
 

@@ -1,8 +1,10 @@
-"""Copies the objects below a path of a bucket to /vault/new/<bucket>, each with its upload time: `buckets-read.py <bucket> <path>`.
+"""Copies the objects below a path of a bucket to /vault/new/<bucket>, each with its upload time: `buckets-read.py <bucket> <path> [keep]`.
 
+With `keep`, each file has the metadata of its object in an extended attribute, for buckets-fill.py.
 Prints `has-owners` if an object has the owner of its file as metadata, which the copy lacks.
 """
 
+import json
 import os
 import shutil
 import sys
@@ -33,6 +35,9 @@ for name in (one["name"] for one in inside.iter_objects(ACCOUNT, bucket, prefix=
     with open(path, "wb") as file:
         file.writelines(body)
     os.utime(path, (float(headers["X-Timestamp"]),) * 2)
+    if sys.argv[3:] == ["keep"]:
+        kept = {name.lower(): value for name, value in headers.items() if name.lower().startswith(("x-object-meta-", "x-timestamp"))}
+        os.setxattr(path, "user.object", json.dumps(kept).encode())
     has_owners |= any(header.lower() in OWNER_HEADERS for header in headers)
 
 if has_owners:

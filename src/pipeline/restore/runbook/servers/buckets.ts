@@ -93,11 +93,11 @@ export async function openBuckets(
     { limit: seconds(120) },
   );
   const upload = (): Promise<string> => exec(['python3', '-'], readScript('buckets-fill.py'));
-  const download = (bucket: string, path: string): Promise<string> =>
-    exec(['python3', '-', bucket, path], readScript('buckets-read.py'));
+  const download = (...argv: readonly string[]): Promise<string> =>
+    exec(['python3', '-', ...argv], readScript('buckets-read.py'));
   // Swift refuses an object that is older than one that had its name, even a deleted one. So all buckets start anew.
   const edit = async <T>(change: () => Promise<T>): Promise<T> => {
-    for (const bucket of unique(addresses.map((one) => one.bucket))) await download(bucket, '');
+    for (const bucket of unique(addresses.map((one) => one.bucket))) await download(bucket, '', 'keep');
     const result = await change();
     await exec(['find', '/vault/s3/disk', '-mindepth', '1', '-delete']);
     await upload();
