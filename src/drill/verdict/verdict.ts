@@ -176,7 +176,9 @@ function* ofDisaster({ disaster, proof }: VerdictFacts): Generator<Objection> {
 
 function* ofProofGaps({ checks }: VerdictFacts): Generator<Objection> {
   if (checks.length === 0) yield unclear('no check finished');
-  for (const check of checks)
+  // A service that does not even run says more than its missing expectation.
+  const rank = ({ kind }: CheckResult): number => Number(kind === 'services-asked');
+  for (const check of checks.toSorted((a, b) => rank(a) - rank(b)))
     if (check.required && check.result === 'unproven')
       yield { ...unclear(`required check "${check.name}" is unproven: ${check.detail}`), about: check };
 }
