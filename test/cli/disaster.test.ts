@@ -39,10 +39,20 @@ test('`all` has a drill for each failure, data node and target; only the total l
     'example.quorum-lost': 'nightly',
     'example.node-cut-off': 'nightly',
     'example.stack-removed': 'nightly',
+    'example.backup-fails': 'nightly',
+    'example.noticed-late': 'nightly',
   });
   const objectivesOf = (name: string) => drills.find((one) => one.name === name)?.objectives;
   expect(objectivesOf('example.power-cut')).toEqual({ rtoSeconds: 60, rpoSeconds: 1 });
   expect(objectivesOf('example.stack-removed')).toEqual({ rtoSeconds: 300, rpoSeconds: null });
+});
+
+test('`skip` leaves a failure out with its reason, and one night leaves out those of later nights', async () => {
+  const { list, run } = await exampleWith(
+    'nights: 1\ndisaster: [all, { name: power-cut, skip: we have a UPS }]',
+  );
+  expect((await list()).map(({ name }) => name).join()).not.toMatch(/power-cut|backup-fails|noticed-late/);
+  expect((await run('validate', 'example')).all).toContain('we have a UPS');
 });
 
 test('targets that share a volume have one drill', async () => {
@@ -63,7 +73,8 @@ test('says why `all` leaves a failure out, and which line adds it', async () => 
   expect(stdout).not.toContain('example.power-cut');
 });
 
-const APPLYING = 'These apply to this application: total-loss, volume-removed, power-cut, stack-removed.';
+const APPLYING =
+  'These apply to this application: total-loss, volume-removed, power-cut, stack-removed, backup-fails, noticed-late.';
 
 test.for([
   ['disaster: power-cat', ['no failure named "power-cat"', 'Did you mean "power-cut"?', APPLYING]],

@@ -85,6 +85,8 @@ test('no rule names a wording', () => {
 const NOT_OF_CHECKS = [
   // They load a dump, or connect.
   /\/load\/|\/server\.ts$|dump-in-tar|run-statements/,
+  // They write the drill's own rows.
+  /\/pair\.ts$|sqlite-changes/,
   // They count in production, for the manifest.
   /-live\.ts$|live-count/,
   // Only the checks that users write call it.
