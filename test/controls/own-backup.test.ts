@@ -126,6 +126,26 @@ function hidingFailure(): Promise<string> {
   );
 }
 
+function unsafeJob(): Promise<string> {
+  const tables = `psql -U shop -Atc 'SELECT relname FROM pg_stat_user_tables'`;
+  const services = {
+    db: { ...db, volumes: [...db.volumes, 'cache:/backups'] },
+    archive: { ...db, volumes: ['themes:/var/lib/postgresql/data', 'cache:/backups'] },
+  };
+  return drillOf('busy', services, {
+    backup: [
+      {
+        in: 'db',
+        command: `for table in $(${tables}); do pg_dump -U shop -t $table; done >/backups/shop.sql`,
+      },
+      { in: 'archive', command: 'tar -C /var/lib/postgresql/data -cf /backups/archive.tar . || [ $? = 1 ]' },
+    ],
+    from: { directory: 'cache' },
+    restore: { db: { postgres: '/shop.sql' }, themes: { files: '/archive.tar' } },
+    expect: [],
+  });
+}
+
 /** The page works until the service starts again, on its restored data. */
 function relapsing(): Promise<string> {
   const start = 'test -e /uploads/a.txt && touch /broken; exec python3 -c "$$0"';
@@ -381,6 +401,20 @@ const CONTROLS: readonly Control[] = [
     'the backup job ignores that its dump has failed',
     'fail',
     { code: 'failure-hidden' },
+  ],
+  [
+    'one-moment',
+    'busy',
+    'the backup job dumps each table on its own',
+    'fail',
+    { code: 'backup-inconsistent' },
+  ],
+  [
+    'no-live-copy',
+    'busy',
+    'the backup job copies the files of a running server',
+    'fail',
+    { code: 'live-copy' },
   ],
   [
     'works-as-before',
@@ -697,6 +731,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
       growing: await growing(),
       pruned: await pruned(),
       job: await incompleteJob(),
+      busy: await unsafeJob(),
       relapsing: await relapsing(),
       once: await firstNightOnly(),
       'hiding.backup-fails': await hidingFailure(),

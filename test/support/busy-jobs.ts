@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
+import type { CheckResult } from '../../src/model/check.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { globSync } from '../../src/support/backports/backports.ts';
 import { reasonsOf } from './findings.ts';
@@ -65,6 +66,9 @@ const PG_DUMP = 'docker exec $c pg_dump -U shop';
 const ROOT = 'docker exec -i -e MYSQL_PWD=made-up $c';
 export const TAR = 'tar -C $v -cf $o/db.tar . || [ $? = 1 ]';
 const paused = (copy: string): string => `docker pause $c; ${copy}; docker unpause $c`;
+/** The engine does not notice it. */
+const signal = (name: string): string =>
+  `for p in /proc/[0-9]*; do if [ $p/cwd -ef $v ]; then kill -${name} \${p#/proc/} || true; fi; done`;
 const FILES = ['files', 'db.tar'] as const;
 
 const dumpOfPostgres = (job: string, ...sees: string[]): Way => ({
@@ -107,6 +111,7 @@ export const WAYS = {
     ...COLD,
   ),
   'pg-paused': copyOf(POSTGRES, paused(TAR), ...COLD),
+  'pg-frozen': copyOf(POSTGRES, `${signal('STOP')}; ${TAR}; ${signal('CONT')}`, ...COLD),
   'pg-tar': copyOf(POSTGRES, TAR, 'live-copy'),
   'pg-rsync': {
     ...copyOf(POSTGRES, 'rsync -a --delete $v/ $o/db || [ $? = 24 ]', 'live-copy'),
@@ -200,7 +205,7 @@ export async function drillWays(
 }
 
 /** Returns what the drill has said of one service, as `Way.sees` has it. */
-export function seenOf({ checks }: Report, service: string): string[] {
+export function seenOf({ checks }: { readonly checks: readonly CheckResult[] }, service: string): string[] {
   const own = checks.filter(
     ({ kind, subject = '' }) =>
       (kind === 'one-moment' || kind === 'no-live-copy') &&

@@ -4,7 +4,7 @@ import { OWN_SCHEMA } from '../../model/own-writes.ts';
 /** Each has one row for each service that writes, since a replica also gets the row of its primary. */
 export const PAIR_TABLES = [`${OWN_SCHEMA}_a`, `${OWN_SCHEMA}_z`] as const;
 
-export const PAIR_COLUMNS = '(service varchar(150) PRIMARY KEY, counter integer NOT NULL)';
+export const PAIR_COLUMNS = 'service varchar(150) PRIMARY KEY, counter integer NOT NULL';
 
 /** The requests that write the counters of one service, in one database. */
 export interface PairScript {

@@ -12,8 +12,8 @@ const DUMPS: Omit<Dumps, 'fields'> = {
   versionIn: (head) => dumpedServerOf(head.toString('latin1')).version,
 };
 
-/** They count `FLUSH TABLES WITH READ LOCK` and `BACKUP STAGE`. */
-const LOCKS = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_flush', 'Com_backup')";
+/** They count `FLUSH TABLES WITH READ LOCK`, `BACKUP STAGE` and `LOCK TABLES`. */
+const LOCKS = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_flush', 'Com_backup', 'Com_lock_tables')";
 
 const OF_BOTH = {
   programs: {

@@ -4,7 +4,7 @@ import { PAIR_COLUMNS, PAIR_TABLES, type PairScript } from '../common/pair.ts';
 import { MARKER_TABLE } from '../common/reading.ts';
 
 /** A smart shutdown waits for every session, and refuses new ones. */
-const WRITES_PER_SESSION = 25;
+const WRITES_PER_SESSION = 50;
 
 /** The lock timeout is below `deadlock_timeout`, so that the server never ends the job's session instead. */
 const SETTINGS = `SET LOCAL lock_timeout = '50ms'; SET LOCAL synchronous_commit = local;`;
@@ -16,7 +16,7 @@ const BESIDE_MARKERS = `FROM (SELECT relnamespace::regnamespace::text AS schema,
 export function pairScript(service: string): PairScript {
   const key = quoteLiteral(service);
   const create = (table: string): string => `
-    SELECT format('CREATE TABLE IF NOT EXISTS %1$s ${PAIR_COLUMNS}; GRANT SELECT ON %1$s TO PUBLIC; INSERT INTO %1$s VALUES (%3$L, 0) ON CONFLICT DO NOTHING; ALTER TABLE %1$s OWNER TO %2$I',
+    SELECT format('CREATE TABLE IF NOT EXISTS %1$s (${PAIR_COLUMNS}); GRANT SELECT ON %1$s TO PUBLIC; INSERT INTO %1$s VALUES (%3$L, 0) ON CONFLICT DO NOTHING; ALTER TABLE %1$s OWNER TO %2$I',
       schema || '.${table}', pg_get_userbyid(relowner), ${key}) ${BESIDE_MARKERS} \\gexec`;
   return {
     create: `SET default_transaction_read_only = off; SET lock_timeout = '30s'; ${PAIR_TABLES.map(create).join('')}

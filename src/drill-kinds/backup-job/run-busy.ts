@@ -49,6 +49,7 @@ export async function runBusyJob(drill: JobDrill, seeded: Seeded, before: Snapsh
   const first = await attempt(writers);
   if (!(first instanceof Error)) return first;
   if (writers.length === 0) throw first;
+  // The job may run only once a day.
   await seeded.calendar.advance(1);
   const second = await step('try the job again without writes', () => attempt([]));
   if (second instanceof Error) throw first;

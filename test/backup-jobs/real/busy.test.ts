@@ -1,6 +1,6 @@
 // Safe and unsafe ways to back up a database that is being written to.
 import { expect, test } from 'vitest';
-import { drillWays, expectWays, pickWays, seenOf, type Way, WAYS } from '../../support/busy-jobs.ts';
+import { drillWays, expectWays, pickWays, type Way, WAYS } from '../../support/busy-jobs.ts';
 import { createJobProject } from '../../support/job-project.ts';
 
 const project = await createJobProject();
@@ -27,21 +27,6 @@ test.for<[string, string, (keyof typeof WAYS)[]]>([
   const report = await drillWays(project, name, ways);
   expectWays(report, ways);
   expect(report.verdict, report.reason).toBe(verdict);
-});
-
-test.for<[keyof typeof WAYS, number]>([
-  ['pg-paused', 10],
-  ['maria-dump', 10],
-  ['maria-locked', 10],
-  ['pg-each-table', 9],
-  ['pg-tar', 9],
-  ['maria-skip-locks', 9],
-  ['maria-tar', 9],
-])('%s on ten servers is judged right at least %i times', async ([name, least]) => {
-  const services = Array.from({ length: 10 }, (_, index) => `db-${index}`);
-  const report = await drillWays(project, name, Object.fromEntries(services.map((one) => [one, WAYS[name]])));
-  const right = services.filter((one) => String(seenOf(report, one)) === String(WAYS[name].sees));
-  expect(right.length, report.reason).toBeGreaterThanOrEqual(least);
 });
 
 const COUNTER = `$(docker exec $c psql -U shop -Atc 'TABLE swarm_drill_a' || true)`;

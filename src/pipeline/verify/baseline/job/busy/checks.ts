@@ -111,27 +111,24 @@ function judgeCopy({ service, was }: WatchedServer, during: DuringJob, restored:
   const isCold = (during.failure === undefined ? logs : []).flatMap((log) =>
     countersOf(log, restored).map((counter) => wasInterrupted(log, counter, was)),
   );
-  if (isCold.length > 0)
-    return isCold.every(Boolean)
-      ? passed('the restore shows the last write before the server was stopped, paused or locked')
-      : failed(found('live-copy', about));
-  if (was === 'unknown') return warned(found('possible-live-copy', about));
-  return was === 'held'
+  if (isCold.length === 0 && was === 'unknown') return warned(found('possible-live-copy', about));
+  return (isCold.length > 0 ? isCold.every(Boolean) : was === 'held')
     ? passed('the job has stopped, paused or locked the server')
     : failed(found('live-copy', about));
 }
 
 /** In seconds. No job pauses a server, copies its files and resumes it in less time. */
-const SHORTEST_INTERRUPTION = 0.04;
-/** On a slow disk, every commit may take that long. */
-const TIMES_USUAL = 5;
+const SHORTEST_INTERRUPTION = 0.03;
 
-/** Whether no write followed this one for some time. A write may be on disk, and acknowledged only after a pause. */
-function wasInterrupted({ waits }: WriteLog, counter: number, was: WatchedServer['was']): boolean {
-  const usual =
-    was === 'held' ? 0 : (waits.toSorted((a, b) => a - b)[Math.floor((waits.length - 1) / 2)] ?? 0);
+/**
+ * Whether the writer was interrupted at this counter, which may be on disk without an acknowledgement. A long wait
+ * counts only if the job is known to have held the server: its own copy can stall a commit on the disk.
+ */
+function wasInterrupted({ waits, refused }: WriteLog, counter: number, was: WatchedServer['was']): boolean {
   const wait = Math.max(waits[counter - 1] ?? Infinity, waits[counter] ?? Infinity);
-  return wait >= Math.max(SHORTEST_INTERRUPTION, TIMES_USUAL * usual);
+  return (
+    refused.has(counter) || refused.has(counter + 1) || (was !== 'running' && wait >= SHORTEST_INTERRUPTION)
+  );
 }
 
 type Snapshots = Readonly<Record<'before' | 'after' | 'restored', Snapshot>>;

@@ -23,6 +23,8 @@ interface WrittenDatabase {
 export interface WriteLog extends WrittenDatabase {
   /** By counter: the seconds from its acknowledgement until that of the next. The last counter has no entry. */
   readonly waits: readonly number[];
+  /** The counters that had to be sent again after an error. */
+  readonly refused: ReadonlySet<number>;
 }
 
 export interface PairWriter {
@@ -90,6 +92,7 @@ async function startWriter(
   const stopped = new AbortController();
   const signal = AbortSignal.any([currentSignal(), stopped.signal]);
   const waits = [0];
+  const refused = new Set<number>();
   const writing = withSignal(signal, async () => {
     for (let last = monotonic(); !signal.aborted;) {
       const isWritten = await write(waits.length + 1).then(
@@ -99,7 +102,7 @@ async function startWriter(
       if (isWritten) {
         waits.push(monotonic() - last);
         last = monotonic();
-      }
+      } else if (!signal.aborted) refused.add(waits.length + 1);
       await sleep(isWritten ? pauseMs : RETRY_MS, undefined, { signal }).catch(() => undefined);
     }
     connection.close();
@@ -108,7 +111,7 @@ async function startWriter(
     async stop() {
       stopped.abort();
       await writing;
-      return { ...target, waits };
+      return { ...target, waits, refused };
     },
   };
 }

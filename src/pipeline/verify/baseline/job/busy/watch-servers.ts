@@ -31,6 +31,14 @@ done`;
 const READ = `for directory; do test ! -e "$directory/${WITNESS}" || echo ${WITNESS}; done; for directory; do ${PRINT_LABELS}; done`;
 const REMOVE = `for directory; do rm -f "$directory/${WITNESS}"; done`;
 
+/** The engine does not notice SIGSTOP. `$0` is a witness, whose removal ends the loop. */
+const AWAIT_FREEZE = `while test -e "$0"; do
+  for pid; do
+    read -r status <"/proc/$pid/stat" && case $status in *') T '*) echo frozen; exit ;; esac
+  done 2>/dev/null
+  sleep 0.02
+done`;
+
 /** Returns the tools to use instead of a live copy. Undefined if the service is no database, or a copy is safe. */
 export function backupToolsOf(service: ServiceFacts): string | undefined {
   const store = dataStoreOf(service);
@@ -49,9 +57,13 @@ export async function watchServer(
   const [before, locks] = await Promise.all([findData(container), countLocks(session, service)]);
   const directories = [...new Set(before.map(({ path }) => path))];
   const labels = await inDirectories(container, directories, WRITE);
+  const freezing = awaitFreeze(container, before);
+  // Nothing waits for it if the drill ends first.
+  freezing.catch(() => undefined);
   return async () => {
     const [after] = await Promise.all([findData(container), inDirectories(container, directories, REMOVE)]);
-    const hasKeptRunning = !wasPaused() && after.some(({ pid }) => before.some((one) => one.pid === pid));
+    const hasKeptRunning =
+      !(await freezing) && !wasPaused() && after.some(({ pid }) => before.some((one) => one.pid === pid));
     const seen = { service, directories, labels };
     if (!hasKeptRunning) return { ...seen, was: 'held' };
     const { isUntried = false, stopsInProcess = false } = dataStoreOf(service) ?? {};
@@ -72,6 +84,14 @@ async function findData(container: StackContainer): Promise<OpenPath[]> {
     // A mount of a single file can't have a witness.
     return path !== undefined && path !== one.path ? { ...one, path } : [];
   });
+}
+
+/** Returns whether a signal has frozen the server before the witness was removed. */
+async function awaitFreeze(container: StackContainer, data: readonly OpenPath[]): Promise<boolean> {
+  const [directory] = data.flatMap(({ path }) => hostPathOf(container, path) ?? []);
+  if (directory === undefined) return false;
+  const pids = new Set(data.map(({ pid }) => pid));
+  return (await container.node.exec(['sh', '-c', AWAIT_FREEZE, `${directory}/${WITNESS}`, ...pids])) !== '';
 }
 
 /** Returns undefined if the server does not say. */
