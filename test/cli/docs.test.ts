@@ -209,7 +209,7 @@ test('every link in the package leads to a file that the package contains', () =
 test('every page that the source code names exists, and has the section that is named with it', () => {
   const sources = globSync('src/**/*', { cwd: ROOT }).filter((path) => statSync(join(ROOT, path)).isFile());
   const named = sources.flatMap((source) =>
-    [...read(source).matchAll(/(?:"([^"\n]+)" in )?(?<![\w./-])(docs\/[\w/-]+\.md)/g)].map(
+    [...read(source).matchAll(/(?:"([^"\n]+)" in )?(?<![\w./-])(docs\/[\w/-]+\.md|CHANGELOG\.md)/g)].map(
       ([, section, page = '']) => ({ source, section, page }),
     ),
   );

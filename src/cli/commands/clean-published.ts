@@ -13,7 +13,7 @@ import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
   'what to do: Find the commands listed above in your own scripts and drill files. If one contains a password, change that password. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
-  'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
+  'See "Secrets in reports of 0.1.0" in CHANGELOG.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
 export async function cleanPublished({ reports, evidence, dryRun = false }: CleanRunsOptions): Promise<void> {

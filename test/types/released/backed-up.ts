@@ -1,5 +1,5 @@
 // Drills whose compose files are in the backup, as users of 0.4.0 write them.
-// This must compile. Change it only by a step of docs/updating.md.
+// This must compile. Change it only by a step of CHANGELOG.md.
 import { backupDrill } from 'swarm-drill';
 
 export const fromBackupAlone = backupDrill({

@@ -1,5 +1,5 @@
 // Drills that use the exports of `swarm-drill`, as users of 0.4.0 write them.
-// This must compile. Change it only by a step of docs/updating.md.
+// This must compile. Change it only by a step of CHANGELOG.md.
 import {
   type Aftermath,
   type Application,

@@ -1,5 +1,5 @@
 // Failures of a backup job drill, and dumps alone, as users of 0.4.0 write them.
-// This must compile. Change it only by a step of docs/updating.md.
+// This must compile. Change it only by a step of CHANGELOG.md.
 import { backupDrill, disasters, type DrilledApp, seconds } from 'swarm-drill';
 import { scaled } from 'swarm-drill/workload';
 

@@ -1,5 +1,5 @@
 // Drills of a backup job, custom checks and attachments, as users of 0.4.0 write them.
-// This must compile. Change it only by a step of docs/updating.md.
+// This must compile. Change it only by a step of CHANGELOG.md.
 import { attach, backupDrill, check, type RunningApp } from 'swarm-drill';
 
 const shopWorks = (app: RunningApp) => [

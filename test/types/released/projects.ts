@@ -1,5 +1,5 @@
 // Projects, parts, runbooks and stored backups, as users of 0.4.0 write them.
-// This must compile. Change it only by a step of docs/updating.md.
+// This must compile. Change it only by a step of CHANGELOG.md.
 import {
   backupDrill,
   checks,

@@ -1,5 +1,5 @@
 // A workload that uses the exports of `swarm-drill/workload`, as users of 0.4.0 write it.
-// This must compile. Change it only by a step of docs/updating.md.
+// This must compile. Change it only by a step of CHANGELOG.md.
 import type {
   Application,
   Aspect,
