@@ -31,7 +31,7 @@ export const SIZES: readonly Size[] = ['small', 'medium', 'large'];
 export interface Seeded {
   readonly app: Application;
   /**
-   * Random text that was seeded unencrypted, in addition to the sentinels. A check fails if it finds this
+   * Random text that was seeded unencrypted, in addition to the markers. A check fails if it finds this
    * text in the vault.
    */
   readonly canaries?: readonly string[];
@@ -75,7 +75,7 @@ export interface Plan<
   }) => Promise<W>;
   /**
    * Records what `verify` compares with, just before the backup, in addition to the inventory. The early writes and the first
-   * sentinel exist already. Default: the inventory only.
+   * marker exist already. Default: the inventory only.
    */
   readonly baseline?: ((context: { readonly swarm: Swarm; readonly seeded: W }) => Promise<B>) | undefined;
   /**
@@ -93,7 +93,7 @@ export interface Plan<
     readonly seeded: W;
     readonly vault: Vault;
   }) => Promise<K>;
-  /** Lets the workload run on after the backup. `write(n)` makes n acknowledged writes; the runner adds the second sentinel. */
+  /** Lets the workload run on after the backup. `write(n)` makes n acknowledged writes; the runner adds the second marker. */
   readonly drift: (context: {
     readonly swarm: Swarm;
     readonly seeded: W;

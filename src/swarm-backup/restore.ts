@@ -142,7 +142,7 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
     const began = monotonic();
     await swapDirectories(manager, operation, strategy);
     const newUnlockKey = await restartSwarm(manager, manifest, strategy, start);
-    const now = await step('compare with the manifest', () => compareWithManifest(manager, manifest));
+    const now = await step('compare with the backup', () => compareWithManifest(manager, manifest));
     const seconds = monotonic() - began;
     await unpinServices(manager.engine, manifest.pinned);
     back = await startContainers(manager, running);

@@ -50,7 +50,7 @@ export const historySubcommand = new Command('history')
   .addOption(jsonOption('them'))
   .option('--last <number>', 'how many runs or results to list, or recoveries to save', parseWholeNumber, 20)
   .option('--page', 'write the overview page of all runs (index.html in --reports)')
-  .option('--save-baseline', 'save the recent recovery times of each drill as the baseline')
+  .option('--save-baseline', 'save the recent recovery times of each drill, to detect regressions')
   .option('--baseline <file>', 'where --save-baseline writes (default: baseline.json in --reports)')
   .addHelpText('after', examples)
   .action(async (drill: string | undefined, given: Options) => {
@@ -111,7 +111,7 @@ async function saveBaseline(
   const names = Object.keys(saved.drills);
   if (names.length === 0) throw noRuns(`no run in ${reports} has a recovered drill`);
   await writeBaseline(baseline, saved);
-  console.log(`baseline of ${count(names.length, 'drill')}: ${relative(process.cwd(), baseline)}`);
+  console.log(`saved the timings of ${count(names.length, 'drill')}: ${relative(process.cwd(), baseline)}`);
 }
 
 async function listResults(history: History, name: string, { json, last, reports }: Options): Promise<void> {

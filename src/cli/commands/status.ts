@@ -42,7 +42,7 @@ Examples:
   swarm-drill status --ledger-branch swarm-drill-ledger
                                                    nightly CI runs, from any checkout
   swarm-drill status --metrics drills.prom         for the textfile collector of node_exporter
-  swarm-drill status --fail-on regression          also fails if recoveries got slower than the baseline
+  swarm-drill status --fail-on regression          also fails if recoveries got slower than the saved timings
   swarm-drill status --p95-rta 90                  also fails if the 95th percentile of the last recovery times is longer
 
 How often drills have to recover, and their objectives over time, are in evidence.yml: see docs/reference/history.md.
@@ -61,7 +61,7 @@ export const statusSubcommand = new Command('status')
   .addOption(
     new Option(
       '--fail-on <what>',
-      'also exit with code 1 if recoveries are slower than the baseline',
+      'also exit with code 1 if recoveries are slower than the saved timings',
     ).choices(['regression']),
   )
   .option('--baseline <file>', 'what --fail-on compares with (default: baseline.json in --reports)')
@@ -121,7 +121,7 @@ async function findRegressions(
 }
 
 const SLOWER_HINT =
-  'Find the slow phase in the reports. If the slowdown is expected, save a new baseline for all drills with `swarm-drill history --save-baseline`, using the same --reports and --baseline';
+  'Find the slow phase in the reports. If the slowdown is expected, save new timings for all drills with `swarm-drill history --save-baseline`, using the same --reports and --baseline';
 
 const NOT_RECOVERED_HINT =
   'For each drill that did not recover, follow the advice in its report: <run>/<drill>/report.html in the reports directory.';
@@ -148,7 +148,7 @@ async function printStatus(
         `${drill}: did not recover in its last run, ${openFinding.directory}: the finding is still open`,
       );
   for (const { drill, outcome, detail } of regressions)
-    if (outcome === 'unproven') console.log(`${drill}: not compared with the baseline: ${detail}`);
+    if (outcome === 'unproven') console.log(`${drill}: not compared with the saved timings: ${detail}`);
   if (drills.length === 0) console.log(`what to do: ${NO_RUNS_HINT}`);
   if (drills.some(({ state }) => state === 'not-recovered' || state === 'inconclusive'))
     console.log(`what to do: ${NOT_RECOVERED_HINT}`);

@@ -1,4 +1,4 @@
-// The drill's test records: rows in a table of its own, or files in a volume. They are written and read
+// The drill's markers: rows in a table of its own, or files in a volume. They are written and read
 // through a client that stays open in the service's container.
 import type { Application } from '../../drill/plan.ts';
 import { outputOf } from '../../lab/engine/process.ts';

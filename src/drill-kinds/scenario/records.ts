@@ -1,4 +1,4 @@
-// The test records with which a drill measures lost writes. They go through the user's `write` and `read`
+// The markers with which a drill measures lost writes. They go through the user's `write` and `read`
 // commands if there are any, else into the first SQL database, else into the first volume.
 import type { Application } from '../../drill/plan.ts';
 import type { ExecOptions } from '../../lab/engine/start-process.ts';
@@ -58,7 +58,7 @@ export function findRecordStorage(
   if (write ?? read)
     throw usage(
       `the options \`write\` and \`read\` must be set together, but the drill sets only \`${write ? 'write' : 'read'}\``,
-      'In the options of `stack()` or `composeProject()`, set `write` to a command that stores a test record with the id "$ID", and `read` to a command that prints the ids of all stored records.',
+      'In the options of `stack()` or `composeProject()`, set `write` to a command that stores a marker with the id "$ID", and `read` to a command that prints the ids of all stored markers.',
     );
   const server = services.find(runsSql);
   if (server) return { kind: 'rows', service: server };
@@ -73,8 +73,8 @@ export function findRecordStorage(
     if (volume && mount.disposable === undefined) return { kind: 'files', volume, service, path };
   }
   throw usage(
-    `the drill has nowhere to write its test records: in the application ${session.stacks.map(({ name }) => name).join(', ')}, it found no Postgres, MariaDB or MySQL service, and no named volume that stores plain files`,
-    'Add `write: { in: "<service>", command: "…" }` and `read: { in: "<service>", command: "…" }` to the options of `stack()` or `composeProject()`. The `write` command must store one record with the id in $ID. The `read` command must print all stored ids, so that the drill can see which records survived.',
+    `the drill has nowhere to write its markers: in the application ${session.stacks.map(({ name }) => name).join(', ')}, it found no Postgres, MariaDB or MySQL service, and no named volume that stores plain files`,
+    'Add `write: { in: "<service>", command: "…" }` and `read: { in: "<service>", command: "…" }` to the options of `stack()` or `composeProject()`. The `write` command must store one marker with the id in $ID. The `read` command must print all stored ids, so that the drill can see which markers survived.',
   );
 }
 

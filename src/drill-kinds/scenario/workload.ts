@@ -94,7 +94,7 @@ export interface RunbookOptions extends Omit<RunbookFields, 'place'> {
  * Reads the compose files of one or several stacks, by the names that they are deployed under.
  * @param files by the name of the stack, relative to the calling file
  * @throws DrillError `usage` for a file that is missing or no compose file, and if the drill has nowhere to
- * write its test records
+ * write its markers
  */
 export async function stack(
   files: NonNullable<BackupDrillInput['stack']>,

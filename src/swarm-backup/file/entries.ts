@@ -64,7 +64,7 @@ export function matchEntries(files: readonly FileFact[], refuse: (reason: string
         yield chunk;
       }
       if (fact.type === 'file' && hash.digest('hex') !== fact.sha256)
-        throw refuse(`${fact.path}: its SHA-256 differs from the manifest`);
+        throw refuse(`${fact.path}: its SHA-256 differs from manifest.json`);
     },
     /** @throws when entries are missing */
     end(): void {

@@ -84,7 +84,7 @@ async function readManifest(header: Header, content: Content, name: string): Pro
   try {
     json = JSON.parse((await buffer(content)).toString('utf8'));
   } catch (cause) {
-    throw foreign(`its manifest can't be read: ${reasonOf(cause)}`, ours);
+    throw foreign(`its manifest.json can't be read: ${reasonOf(cause)}`, ours);
   }
   const { format, version } = json as { format?: unknown; version?: unknown };
   if (format === FORMAT && version !== VERSION)

@@ -216,6 +216,6 @@ test('refuses to start without the baseline that it is asked to compare with', a
   await using reports = await reportsWith([]);
   const options = { reports: reports.path, failOnRegression: true };
   await expect(prepareObservers([], options, () => undefined)).rejects.toThrow(
-    "can't read the baseline (the saved timings of earlier runs): no such file or directory",
+    "can't read the saved timings of earlier runs: no such file or directory",
   );
 });

@@ -621,14 +621,14 @@ test.for([
   expect(formatDrill({ ...report, basis } as unknown as Report, PLAIN)).toContain(`  restored data: ${text}`);
 });
 
-test('mentions test writes after an existing backup only if earlier ones were lost, too', () => {
+test('mentions markers after an existing backup only if earlier ones were lost, too', () => {
   const report = sampleWithLoss();
   const ageWith = (lostBeforeBackup: number): string => {
     const actual = { ...report.actual, acknowledgedWrites: 13, lostWrites: 13, lostBeforeBackup };
     return formatDrill({ ...report, actual }, PLAIN).join('\n');
   };
-  expect(ageWith(0)).not.toContain('test write');
-  expect(ageWith(2)).toContain('13 of 13 test writes lost');
+  expect(ageWith(0)).not.toContain('marker');
+  expect(ageWith(2)).toContain('13 of 13 markers lost');
 });
 
 test('says which failures share a remedy, and shortens checksums', () => {

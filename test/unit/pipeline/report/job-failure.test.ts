@@ -55,9 +55,9 @@ test('does not excuse lost writes with a backup that was not restored', () => {
     .map((event) =>
       event.event === 'plan' ? { ...event, objectives: { rtoSeconds: 90, rpoSeconds: 1 } } : event,
     );
-  expect(firstScreen(lossy)).toContain('20 of 520 test writes lost');
+  expect(firstScreen(lossy)).toContain('20 of 520 markers lost');
   expect(adviceFor(lossy)).toContain('save its data to disk more often');
   expect(firstScreen(failureSample(NODE_LOST))).toContain(
-    'made after the backup were not restored, as expected',
+    'written after the backup were not restored, as expected',
   );
 });

@@ -59,7 +59,7 @@ describe('a recovery', () => {
     expect(await outcomeOf(measured(53.1))).toMatchObject({
       outcome: 'slower',
       detail:
-        'recovery time 53.1 s, limit 53.0 s (the limit is the p95 in the baseline file, 49.0 s, plus a margin for noise)',
+        'recovery time 53.1 s, limit 53.0 s (the limit is the saved p95, 49.0 s, plus a margin for noise)',
     });
   });
 
@@ -69,7 +69,7 @@ describe('a recovery', () => {
       outcome: 'as before',
       limit: 106,
       detail: expect.stringContaining(
-        'the machine was 2.00 times as slow as when the baseline was measured',
+        'the machine was 2.00 times as slow as when the timings were saved',
       ) as string,
     });
     expect(await outcomeOf(measured(107, { packSeconds: 4 }), { packSeconds: 2 })).toMatchObject({
@@ -88,7 +88,7 @@ describe('a recovery', () => {
     expect(await outcomeOf(measured(100, { others: 2 }))).toMatchObject({
       outcome: 'unproven',
       detail: expect.stringContaining(
-        'it shared the machine with 2 other drills, in the baseline with no other drill',
+        'it shared the machine with 2 other drills, in the saved timings with no other drill',
       ) as string,
     });
     expect(await outcomeOf(measured(40, { others: 2 }))).toMatchObject({ outcome: 'as before' });
@@ -102,7 +102,10 @@ describe('a recovery', () => {
 test('has nothing to compare with if too few recoveries are in the baseline, or none', async () => {
   const few = await baselineOf(nights().slice(0, 8));
   expect(compareWithBaseline('total-loss', measured(500), few.drills['total-loss'])).toMatchObject([
-    { outcome: 'unproven', detail: 'recovery time: the baseline has 4 recoveries (expected at least 5)' },
+    {
+      outcome: 'unproven',
+      detail: 'recovery time: the saved timings have 4 recoveries (expected at least 5)',
+    },
   ]);
   expect(compareWithBaseline('total-loss', measured(500), undefined)).toMatchObject([
     { outcome: 'unproven' },
@@ -142,10 +145,10 @@ test('refuses a file that is not a baseline', async () => {
   await using reports = await reportsWith([]);
   await writeBelow(reports.path, 'baseline.json', '{"schema":"other"}');
   await expect(readBaseline(join(reports.path, 'baseline.json'))).rejects.toThrow(
-    'expected a baseline (swarm-drill/baseline@1), got other',
+    'expected saved timings (swarm-drill/baseline@1), got other',
   );
   await expect(readBaseline(join(reports.path, 'nowhere.json'))).rejects.toThrow(
-    "can't read the baseline (the saved timings of earlier runs): no such file or directory",
+    "can't read the saved timings of earlier runs: no such file or directory",
   );
 });
 

@@ -114,7 +114,7 @@ function groupChecks({ checks, cleanup, job }: Report) {
     labChecks: ofLab.length > 0 && {
       id: 'lab-checks',
       heading: 'Checks of the lab',
-      lead: "These checks show whether the drill itself worked correctly. They say nothing about your backups. In this table, the vault is the lab's own backup server, and a sentinel is a test write.",
+      lead: "These checks show whether the drill itself worked correctly. They say nothing about your backups. In this table, the vault is the lab's own backup server, and a sentinel is a marker.",
       checks: buildChecks({ checks: ofLab }),
     },
   };

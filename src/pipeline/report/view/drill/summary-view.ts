@@ -188,20 +188,20 @@ function hasOlderPart(report: Report): boolean {
   return (report.actual.rpaSeconds ?? 0) > age + HOUR;
 }
 
-/** Returns undefined if the drill made no test writes, could not look for them, or learned nothing from them. */
+/** Returns undefined if the drill wrote no markers, could not look for them, or learned nothing from them. */
 function describeLostWrites(report: Report): string | undefined {
   const { lostWrites, lostBeforeBackup, acknowledgedWrites } = report.actual;
   if (lostWrites === null) return undefined;
   if (lostWrites === 0)
-    return `the drill made ${pluralize(acknowledgedWrites, 'test write')}, and none was lost`;
+    return `the drill wrote ${pluralize(acknowledgedWrites, 'marker')}, and none was lost`;
   // A backup from before the drill cannot contain any of them.
   if (lostBeforeBackup === 0 && listSources(report).length > 0) return undefined;
   // After a partial loss, only a green drill shows that the lost writes were those of the restored data.
   const isOfRestore =
     !isPartialLoss(report.job?.disaster) || (report.verdict === 'recovered' && !restoredNothing(report));
   return lostBeforeBackup === 0 && isOfRestore
-    ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
-    : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;
+    ? `${pluralize(lostWrites, 'marker')} written after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
+    : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'marker')} lost`;
 }
 
 const BASIS_NOTES = {

@@ -128,7 +128,7 @@ export function explainEmpty(
   const paths = excluded.map(({ what }) => what);
   // The checks of acknowledged writes fail if this volume is not restored.
   if (paths.includes(RECORDS_DIRECTORY))
-    return { reason: 'contained nothing but the test writes of the drill', isAccepted: true };
+    return { reason: 'contained nothing but the markers of the drill', isAccepted: true };
   if (!mount.isWritable) return { reason: 'is read-only and had no files to compare', isAccepted: true };
   const isLeftOut = paths.some((path) => leaveOut.includes(path));
   return {

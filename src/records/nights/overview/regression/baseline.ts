@@ -89,16 +89,16 @@ export async function writeBaseline(file: string, baseline: Baseline): Promise<v
 
 /** @throws DrillError `usage` for a file that does not exist, or is not a baseline */
 export async function readBaseline(file: string): Promise<Baseline> {
-  const hint = `Save a baseline with \`swarm-drill history --save-baseline\` after some runs, or pass an existing baseline file with --baseline.`;
+  const hint = `Save timings with \`swarm-drill history --save-baseline\` after some runs, or pass an existing file with --baseline.`;
   const bytes = await readFile(file).catch((error: unknown) => {
-    throw usage(
-      `${file}: can't read the baseline (the saved timings of earlier runs): ${systemReason(error)}`,
-      hint,
-    );
+    throw usage(`${file}: can't read the saved timings of earlier runs: ${systemReason(error)}`, hint);
   });
   const value = parseLoosely(decodeText(bytes, file)) as Partial<Baseline> | null | undefined;
   if (value?.schema !== SCHEMA || typeof value.drills !== 'object')
-    throw usage(`${file}: expected a baseline (${SCHEMA}), got ${value?.schema ?? 'something else'}`, hint);
+    throw usage(
+      `${file}: expected saved timings (${SCHEMA}), got ${value?.schema ?? 'something else'}`,
+      hint,
+    );
   return value as Baseline;
 }
 

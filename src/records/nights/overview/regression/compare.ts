@@ -53,21 +53,23 @@ function judge(metric: Metric, value: number, now: Measured, baseline: Measured 
     limit,
     detail: `${NAMES[metric]}: ${detail}`,
   });
-  if (!baseline || !before) return unproven('the baseline has no recovery of this drill');
+  if (!baseline || !before) return unproven('the saved timings have no recovery of this drill');
   if (before.count < FEWEST_SAMPLES)
-    return unproven(`the baseline has ${before.count} recoveries (expected at least ${FEWEST_SAMPLES})`);
+    return unproven(
+      `the saved timings have ${before.count} recoveries (expected at least ${FEWEST_SAMPLES})`,
+    );
   if (now.size !== baseline.size)
-    return unproven(`the amount of data is ${now.size}, but ${baseline.size} in the baseline`);
+    return unproven(`the amount of data is ${now.size}, but ${baseline.size} in the saved timings`);
   const slowdown = measureSlowdown(now, baseline);
   const limit = limitOf(before, slowdown);
   const text =
     `${NAMES[metric]} ${formatSeconds(value)}, limit ${formatSeconds(limit)} ` +
-    `(the limit is the p95 in the baseline file, ${formatSeconds(before.p95)}, plus a margin for noise${describeSpeed(slowdown)})`;
+    `(the limit is the saved p95, ${formatSeconds(before.p95)}, plus a margin for noise${describeSpeed(slowdown)})`;
   if (value <= limit) return { outcome: 'as before', limit, detail: text };
   const more = (now.others ?? 0) - (baseline.others ?? 0);
   if (more > SAME_LOAD)
     return unproven(
-      `${text}; it shared the machine with ${formatOthers(now.others ?? 0)}, in the baseline with ${formatOthers(baseline.others ?? 0)}`,
+      `${text}; it shared the machine with ${formatOthers(now.others ?? 0)}, in the saved timings with ${formatOthers(baseline.others ?? 0)}`,
       limit,
     );
   return { outcome: 'slower', limit, detail: text };
@@ -81,6 +83,4 @@ const limitOf = ({ median, p95 }: Percentile, slowdown: number): number =>
   slowdown * (p95 + Math.max(TOLERANCE.seconds, TOLERANCE.share * median));
 
 const describeSpeed = (slowdown: number): string =>
-  slowdown > 1
-    ? `; the machine was ${slowdown.toFixed(2)} times as slow as when the baseline was measured`
-    : '';
+  slowdown > 1 ? `; the machine was ${slowdown.toFixed(2)} times as slow as when the timings were saved` : '';

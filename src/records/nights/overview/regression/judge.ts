@@ -14,7 +14,7 @@ export const failIfSlower = (baseline: Baseline, print: (text: string) => void):
     const slower = compared.filter(({ outcome }) => outcome === 'slower');
     for (const { drill, detail } of slower) print(`slower than before: ${drill}: ${detail}`);
     for (const { drill, detail } of compared.filter(({ outcome }) => outcome === 'unproven'))
-      print(`not compared with the baseline: ${drill}: ${detail}`);
+      print(`not compared with the saved timings: ${drill}: ${detail}`);
     return slower.length > 0;
   },
 });

@@ -66,7 +66,7 @@ test('a green run with one drill has no filter and no ranking, and speaks only o
 
 test('writes from after the backup are no loss, and a drill with fixtures says that it read no backup', () => {
   const report = buildReport(recoveredSample());
-  expect(firstScreen(report)).toContain('made after the backup were not restored, as expected');
+  expect(firstScreen(report)).toContain('written after the backup were not restored, as expected');
   expect(listed(report, 'Not checked')[0]).toBe("Production's backups: this drill uses fixtures");
   expect(buildSummary(report).next).toMatch(/^Nothing needs fixing/);
 });
