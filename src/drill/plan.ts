@@ -54,7 +54,10 @@ export interface Plan<
   readonly kind?: 'scenario';
   /** What the vault offers in addition to ssh. Default nothing. */
   readonly vault?: Pick<VaultOptions, 'objectStore'> | undefined;
-  /** How long the restored application may take until it answers. Default 3 minutes. */
+  /**
+   * How long the restored application may take until it answers. Default: 3 minutes, or until the RTO is over if its
+   * tasks run and it does not answer yet.
+   */
   readonly firstResponseLimit?: Seconds;
   /**
    * What the restored workload should have: `backup`, everything that was acknowledged before the backup and nothing after it; or

@@ -28,7 +28,8 @@ const DATABASE = 'database.sql.zst';
  *
  * It runs the image's `mariadb-dump` or `mysqldump` with `--single-transaction --routines --events --triggers`. A
  * random root password is read from the container's log. The restore includes the database's character set and
- * collation, and the accounts' passwords, roles and privileges.
+ * collation, and the accounts' passwords, roles and privileges. If the server rejects a statement, the restore loads
+ * the rest of the dump and then fails. It also fails if rows are missing.
  */
 export const mariadbDump = (): Method<MariadbService, MariadbService, void> =>
   defineMethod({

@@ -38,7 +38,12 @@ export const BASE_BACKUP_LIMITS: readonly Limit[] = [
   },
 ];
 
-/** Copies a running server with `pg_basebackup`. Restores into the volume that the service is going to use, before a label lets it start there. */
+/**
+ * Copies a running server with `pg_basebackup`. Restores into the volume that the service is going to use, before a
+ * label lets it start there.
+ *
+ * If the backup fails with `requested WAL segment … has already been removed`, increase `wal_keep_size`.
+ */
 export const postgresBaseBackup = (): Method<PostgresService, Volume, void> =>
   defineMethod({
     name: 'postgres base backup',

@@ -35,7 +35,8 @@ const DATABASE = 'database.dump.zst';
  * another `POSTGRES_USER`.
  *
  * The restore terminates the database's sessions, and drops it first. It fails on a foreign key or unique index that
- * the dumped rows violate. You can repeat a restore that failed.
+ * the dumped rows violate. You can repeat a restore that failed. If the server rejects a statement, the restore
+ * loads the rest of the dump and then fails. It also fails if rows are missing.
  */
 export const postgresDump = (): Method<PostgresService, PostgresService, void> =>
   defineMethod({

@@ -20,6 +20,10 @@ import { type PointInTimeResult, type PointInTimeTarget, replayCommand, replayWa
  *
  * If the archive's volume survived, recover from it directly: `base.restoreInto({ swarm, node, name: 'shop_db',
  * archive: 'shop_backup', archivePath: 'wal', wal: [], to: 'latest' })`.
+ *
+ * A recovery times out after one hour, and can use only the settings and libraries in the image or the data directory.
+ * If WAL is missing, the error gives the latest time that you can recover to. A failed restore empties the volume, so
+ * that no server starts with older data than you asked for.
  */
 export const postgresPointInTime = (): Method<PostgresService, PointInTimeTarget, PointInTimeResult> =>
   defineMethod({

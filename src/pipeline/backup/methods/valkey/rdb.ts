@@ -30,6 +30,11 @@ const RDB = 'dump.rdb';
  * The restore loads the snapshot into a temporary server without a network, and compares its keys with the counts of
  * the backup. Keys that have expired since are not restored. The backup warns if `appendonly` was changed on the
  * running server, because the server would read other files after a restart.
+ *
+ * It restores all databases, expiry times and function libraries, and any ACL or configuration file in the data
+ * directory. The backup blocks writes for a few milliseconds, and needs memory for all data that changes meanwhile.
+ * After a failed snapshot, a server with the `save` setting rejects writes (`stop-writes-on-bgsave-error`). The backup
+ * fails if the server is empty, is a member of a cluster, or uses modules that are not in its image.
  */
 export const valkeyRdb = (): Method<KeyValueService, Volume, LoadedKeys> =>
   defineKeyValueMethod({

@@ -27,6 +27,13 @@ export interface DockerCpOptions {
  *
  * By hand, mount the volume at /data in a container that you never start. Back up with `docker cp -a holder:/data -`,
  * and restore with `docker cp -a - holder:/`. With `holder:/data/.`, the root directory loses its owner, mode and time.
+ *
+ * With `whileStopped`, the services are scaled back up even after a failure or Ctrl-C, but not if swarm-drill is
+ * killed. Scaling is an update, so a later `docker service rollback` undoes it instead of your previous update.
+ * The backup fails with:
+ * - `not-pausable` for a global service, a running job, or a service with an unfinished update;
+ * - `volume-in-use` if another container uses the volume;
+ * - `not-resumed` if a service is not back within two minutes.
  */
 export const dockerCp = ({ whileStopped = false }: DockerCpOptions = {}): VolumeMethod =>
   defineVolumeMethod({

@@ -14,7 +14,7 @@ import { defineVolumeMethod } from './define-volume-method.ts';
 import { archiveVolume, extractArchive, TAR_LIMITS } from './volume-archive.ts';
 
 export interface VolumePluginOptions {
-  /** Stops every service that uses the volume until the snapshot is made. Default false. */
+  /** Stops every service that uses the volume until the snapshot is made, as in `dockerCp`. Default false. */
   readonly whileStopped?: boolean;
   /** Name of the plugin that must have the volume, e.g. `swarm-drill/snapshots:latest`. Default: the one that has it. */
   readonly driver?: string;

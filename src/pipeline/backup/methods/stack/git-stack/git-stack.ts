@@ -54,6 +54,7 @@ const LIMITS_AT_VAULT: readonly Limit[] = [
  *
  * The backup fails unless the work tree is clean, the commit is at the remote, and the running stack matches it. With
  * `remote: 'vault'` it pushes the commit to the vault's git account, fast-forward only, instead of expecting it at a remote.
+ * It needs Docker CLI 23.0 or newer (`old-cli`) and a clone that is not shallow, and git must reach the remote without a prompt.
  *
  * The backup changes nothing: it runs `docker stack deploy` against a proxy that records the requests. The comparison
  * ignores image digests, Docker's defaults and assigned VXLAN IDs. The backup has `repository.bundle`, which `git
@@ -62,7 +63,8 @@ const LIMITS_AT_VAULT: readonly Limit[] = [
  * The `env` file may have only lines that a shell and Compose read alike, so no unquoted `;` or `~` and no Windows line
  * endings. Messages show the variable's name in place of each value of four or more characters.
  *
- * The restore creates nothing if an external object, a secret's value or a node is missing, a subnet is taken, or an
+ * The restore copies bind mounts with relative paths from the commit to every node.
+ * It creates nothing if an external object, a secret's value or a node is missing, a subnet is taken, or an
  * object exists with another definition. It also fails if a file of a relative bind mount differs on a node, or exists
  * neither there nor in the commit.
  */
