@@ -89,6 +89,7 @@ import type { Volume } from 'swarm-drill/workload';
 declare const swarm: Swarm, survivors: Swarm, site: Site, volume: Volume, uploads: Kept<Volume, void>;
 declare const authority: disasters.CertificateAuthority, sources: recoveries.DeclaredSources<unknown>;
 declare const { volumes, databases }: Required<StackData>, loses: [], strict: boolean, isRebuilt: boolean, command: string;
+declare const lastWrites: () => Promise<void>;
 declare const run: string, place: { '/srv/uploads': typeof uploads }, app: DeployedStacks & Omit<DrilledApp, keyof DeployedStacks>;
 declare const baseline: Awaited<ReturnType<typeof app.contents>> & { readonly inventory: Inventory };
 const shop = await stack({ shop: '../deploy/shop.yml' });
