@@ -1,17 +1,9 @@
 # swarm-drill with the programs that read backups, for hosts without Node.js. See docs/reference/container-image.md.
-# The base has to be Debian 13: Node.js and all other programs come from its packages.
-ARG BASE=debian:trixie-slim
-
-FROM ${BASE} AS node
-ARG DEBIAN_FRONTEND=noninteractive
-RUN apt-get update \
- && apt-get install --yes --no-install-recommends ca-certificates nodejs \
- && rm -rf /var/lib/apt/lists/*
+# The base has to be Debian 13 with Node.js 26 and npm. All other programs come from Debian's packages.
+ARG BASE=node:26-trixie-slim
 
 # Makes the npm package, and installs its dependencies at the versions of the lock file.
-FROM node AS package
-ARG DEBIAN_FRONTEND=noninteractive
-RUN apt-get update && apt-get install --yes --no-install-recommends npm
+FROM ${BASE} AS package
 WORKDIR /package
 COPY package.json package-lock.json ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
@@ -21,13 +13,13 @@ RUN npm pack --loglevel=warn \
  && tar --extract --file swarm-drill-*.tgz --directory /package --strip-components=1 \
  && chmod -R a+rX /package
 
-FROM node
+FROM ${BASE}
 ARG DEBIAN_FRONTEND=noninteractive
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends \
       borgbackup rclone restic \
       7zip age bzip2 gpg gpg-agent xz-utils zstd \
-      docker-cli docker-compose git libnss-wrapper openssh-client tini \
+      ca-certificates docker-cli docker-compose git libnss-wrapper openssh-client tini \
  && rm -rf /var/lib/apt/lists/*
 COPY --from=package /package /usr/local/lib/node_modules/swarm-drill
 # The container runs as whoever calls it, so every user may write to the home directory.

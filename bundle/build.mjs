@@ -11,14 +11,12 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const UNUSED = /^(?:ssh2|protobufjs|@grpc\/grpc-js|@grpc\/proto-loader)$/;
 
 /** Only for drills, and for registries with a login. */
-const NOT_ON_MANAGERS = /^(?:testcontainers(?:\/.*)?|glob|undici)$/;
+const NOT_ON_MANAGERS = /^testcontainers(?:\/.*)?$/;
 
 /** These modules read files next to themselves, but only in functions that the bundle never calls. */
 const READS_ONLY_IN_DRILLS = /^src\/(?:support\/project\.ts$|databases\/sqlite\/)/;
 
 /**
- * Node.js 20.9 is the first of version 20 with long-term support. What the program uses is complete since 20.4.
- *
  * It runs whatever the name of the file is. Node.js takes one that ends with .mjs for a module, and one without an ending for CommonJS:
  * only `import()` works in both.
  * @param {string} version
@@ -27,9 +25,8 @@ const opening = (version) => `#!/usr/bin/env node
 // swarm-drill ${version}: \`manifest\`, \`swarm backup\` and \`swarm restore\` in one file. The licenses of what it contains are at its end.
 'use strict';
 import('node:module').then(({ createRequire }) => {
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 9)) {
-  console.error('swarm-drill: Node.js ' + process.versions.node + ' is too old for this single-file build of swarm-drill, which needs at least 20.9.0\\nwhat to do: Upgrade Node.js to a current version.');
+if (Number.parseInt(process.versions.node) < 26) {
+  console.error('swarm-drill: Node.js ' + process.versions.node + ' is too old for this single-file build of swarm-drill, which needs version 26 or newer\\nwhat to do: Upgrade Node.js to a current version.');
   process.exit(2);
 }
 const require = createRequire(process.argv[1]), module = { exports: {} };`;
@@ -58,7 +55,8 @@ export async function buildBundle(entry = 'bundle/main.ts') {
     metafile: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node20',
+    // An older Node.js has to parse the whole file before it can say that it is too old.
+    target: 'node18',
     define: { BUNDLED_VERSION: JSON.stringify(version) },
     banner: { js: opening(version) },
     footer: { js: '});' },

@@ -1,12 +1,10 @@
 // The program that bundle/build.mjs makes one file of: `manifest` and the `swarm` commands, for hosts where nothing else is installed.
 import { completeSearchPath } from '../src/support/program/search-path.mjs';
-import { hideExperimentalWarnings } from '../src/support/quiet-node.ts';
 
 void start();
 
 async function start(): Promise<void> {
   completeSearchPath();
-  hideExperimentalWarnings();
   const { runCommandLine } = await import('../src/cli/command-line.ts');
   const { programFrom } = await import('../src/support/project.ts');
   const program = programFrom(process.cwd());

@@ -1,5 +1,4 @@
 // How often the comparison with earlier backups and with production is wrong, in simulated years; SHOPS=n says how many of each kind.
-import { groupBy } from '../../src/support/backports/backports.ts';
 import { ALARMS, BASES } from './drills.ts';
 import { HELD_OUT, measure } from './measure.ts';
 
@@ -29,7 +28,7 @@ export async function contents(): Promise<void> {
 }
 
 const mostFrequent = (names: readonly string[]): string =>
-  [...groupBy(names, (name) => name)]
+  [...Map.groupBy(names, (name) => name)]
     .sort(([, one], [, other]) => other.length - one.length)
     .slice(0, 6)
     .map(([name, { length }]) => `${length} ${name}`)

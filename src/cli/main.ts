@@ -5,7 +5,6 @@ import { GROUPS, LISTINGS } from './listings.ts';
 import { command } from './load-commands.ts';
 import { takeKeyVariable } from '../records/evidence/key-variable.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
-import { hideExperimentalWarnings } from '../support/quiet-node.ts';
 
 const COMMANDS: Commands = {
   run: command('run', 'runSubcommand'),
@@ -55,7 +54,6 @@ Exit codes of \`run\`: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage er
 
 exitWithParent();
 takeKeyVariable();
-hideExperimentalWarnings();
 tolerateDrillFiles();
 await runCommandLine(process.argv.slice(2), {
   description:

@@ -12,12 +12,11 @@ export class StartError extends Error {
   }
 }
 
-/** These are the first versions in which `require` loads a module. @throws {StartError} for an older one */
+/** @throws {StartError} for a Node.js that is too old */
 export function requireNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+  if (Number.parseInt(process.versions.node) >= 26) return;
   throw new StartError(
-    `expected Node.js 20 (from 20.19), or Node.js 22.12 or newer, got ${process.versions.node}\n` +
-      'what to do: Install a current Node.js. Debian 13 and Alpine have one as the package `nodejs`; https://nodejs.org has it for other systems.',
+    `expected Node.js 26 or newer, got ${process.versions.node}\n` +
+      'what to do: Install a current Node.js from https://nodejs.org.',
   );
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The entry point. In a clone it installs the dependencies and compiles the sources, which npm has done for an installed package. Then it
-// runs main.ts. Plain JavaScript, so that Node.js 18 can say that it is too old.
+// runs main.ts. Plain JavaScript, so that an old Node.js can say that it is too old.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import module from 'node:module';
@@ -43,9 +43,9 @@ async function startClone(args) {
 
 /** @param {URL} dist */
 async function runMain(dist) {
-  // Since Node.js 22.1, what it has compiled is kept: that is most of the time of a start. The variable is for the processes of drills.
+  // Node.js keeps what it has compiled: that is most of the time of a start. The variable is for the processes of drills.
   const kept = join(modules, '.cache', 'swarm-drill');
-  /** @type {{ enableCompileCache?: (directory: string) => unknown }} */ (module).enableCompileCache?.(kept);
+  module.enableCompileCache(kept);
   process.env['NODE_COMPILE_CACHE'] ??= kept;
   await import(new URL('cli/main.js', dist).href);
 }

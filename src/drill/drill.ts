@@ -1,9 +1,9 @@
 // Declares a drill: validates its plan, names it after its file and registers it for runners.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getCallSites } from 'node:util';
 import { EXPECTED_VERSION, isEngineVersion } from '../support/engine-version.ts';
 import { usage } from '../support/errors.ts';
-import { callingFiles } from '../support/backports/backports.ts';
 import type { Backups } from './backups.ts';
 import { type Conditions, engineVersionsOf } from './conditions.ts';
 import type { AnyPlan, Drill, Plan, Rehearsal, Restored, Seeded } from './plan.ts';
@@ -53,7 +53,7 @@ const nameOf = (file: string, variant: string | undefined): string =>
 
 /** Returns the file that called the function that calls this: a path in plain Node.js, a path or URL under vitest. */
 export function callingFile(): string {
-  const caller = callingFiles(3)[2] ?? '';
+  const caller = getCallSites(3, { sourceMap: false })[2]?.scriptName ?? '';
   return caller.startsWith('file:') ? fileURLToPath(caller) : caller;
 }
 

@@ -7,7 +7,6 @@ import { seconds, utcNow } from '../support/clock.ts';
 import { describeError, DrillError, hintOf, reasonOf } from '../support/errors.ts';
 import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
-import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { explainFailure, wasTooSlow } from './verdict/blame.ts';
 import { withCurrentRun } from './current-run.ts';
 import { runJobPhases } from './job-phases.ts';

@@ -1,6 +1,4 @@
 // Upgrades the lines of a counts file. Backup jobs still run the commands that `init --counts` of 0.1.0 printed.
-import { groupBy } from '../support/backports/backports.ts';
-import { escapeRegExp } from '../support/escape-reg-exp.ts';
 
 interface Line {
   readonly name: string;
@@ -10,7 +8,7 @@ interface Line {
 
 /** Returns the lines with a slash in the name of each folder. 0.1.0 counted the top of a volume without one, like a table. */
 export function withSlashAtTop<L extends Line>(lines: readonly L[], volumes: readonly string[]): L[] {
-  const byTop = groupBy(lines, ({ name }) => name.replace(/^\.\//, '').replace(/\/.*/, ''));
+  const byTop = Map.groupBy(lines, ({ name }) => name.replace(/^\.\//, '').replace(/\/.*/, ''));
   const isTop = ({ name, hasColumns }: Line): boolean => {
     if (name.includes('/')) return false;
     const namesakes = byTop.get(name) ?? [];
@@ -27,7 +25,7 @@ export function withSlashAtTop<L extends Line>(lines: readonly L[], volumes: rea
  * `init` ran. @param mount e.g. `./uploads`
  */
 export function findCheckoutPath(mount: string, lines: readonly Line[]): string | undefined {
-  const inCheckout = new RegExp(`^/.*?${escapeRegExp(mount.slice(1))}(?=(?:/[^/]*)?$)`);
+  const inCheckout = new RegExp(`^/.*?${RegExp.escape(mount.slice(1))}(?=(?:/[^/]*)?$)`);
   const [path, other] = new Set(lines.flatMap(({ name }) => inCheckout.exec(name)?.[0] ?? []));
   return other === undefined ? path : undefined;
 }

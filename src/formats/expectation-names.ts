@@ -1,6 +1,5 @@
 // Recognises an expectation by the name that an earlier release stored in a ledger or a proof. Those releases spelled its values out, or
 // had digests of four digits, or left out more of an address.
-import { escapeRegExp } from '../support/escape-reg-exp.ts';
 import { sha256 } from '../support/sha256.ts';
 
 const LONG_DIGEST = /…[\da-f]{16}(?:~[\da-f]{6})?/;
@@ -11,7 +10,12 @@ const SPELLED_OUT = String.raw`(?:['?]|(?<=with )"|(?<=equal to )[^\d-])[^]*`;
 /** Whether `earlier` names the same expectation as `today`, whose digests have a key. Only the visible text can be compared. */
 export function isOlderNameOfKeyed(today: string, earlier: string): boolean {
   if (!earlier.includes('…'))
-    return new RegExp(`^${today.split(LONG_DIGEST).map(escapeRegExp).join(SPELLED_OUT)}$`).test(earlier);
+    return new RegExp(
+      `^${today
+        .split(LONG_DIGEST)
+        .map((text) => RegExp.escape(text))
+        .join(SPELLED_OUT)}$`,
+    ).test(earlier);
   const bare = (name: string, digests: RegExp): string => name.replaceAll(digests, '…');
   if (bare(today, ANY_DIGEST) === bare(earlier, ANY_DIGEST)) return true;
   // The digest of an address that is shown whole today can still be checked.

@@ -1,5 +1,4 @@
 // Where `validate` asks for images: the engine that a run would use.
-import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { type ChosenEngine, previewEngine, type RefusedEngine } from './choose-engine.ts';
 import { connect } from './engine/connect.ts';
 import { openEndpoint } from './engine/endpoint.ts';

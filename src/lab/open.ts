@@ -1,5 +1,4 @@
 // Opens the engine for drills, with the images that they need.
-import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import type { Engine } from './engine/engine.ts';
 import { sweepPrivateFolders } from '../support/private-folder.ts';
 import { placesHere } from '../support/space/places.ts';

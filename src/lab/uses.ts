@@ -1,6 +1,5 @@
 // What swarm-drill keeps in a user's engine from run to run: images that it pulled or built, and template volumes. An empty volume for each names
 // the day when it was used last, since an engine lets nobody write that down elsewhere. An image without one was there before: it is the user's.
-import { groupBy } from '../support/backports/backports.ts';
 import type { VolumeInspection } from './engine/api.ts';
 import type { Engine } from './engine/engine.ts';
 import { ignoreNotFound } from './engine/errors.ts';
@@ -77,7 +76,7 @@ export function findUnused(
   volumes: readonly VolumeInspection[],
   { all }: { readonly all: boolean },
 ): Entry[] {
-  const entries = [...groupBy(volumes, subjectOf)].map(([subject, parts]) => {
+  const entries = [...Map.groupBy(volumes, subjectOf)].map(([subject, parts]) => {
     const [kind, name] = subject.split(/ (.*)/s);
     const days = parts.flatMap(({ Labels }) => Labels?.[DAY_LABEL] ?? []);
     return {

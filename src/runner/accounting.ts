@@ -5,7 +5,6 @@ import { type AccountedBackup, type Accounting, ACCOUNTING_FILE } from '../model
 import { accountForBackups } from '../pipeline/locate/accounting/account-for-backups.ts';
 import { WITHOUT_DRILL } from '../project/drill-file/without-drill.ts';
 import { toJson } from '../pipeline/report/write.ts';
-import { groupBy } from '../support/backports/backports.ts';
 import { reasonOf } from '../support/errors.ts';
 import { formatRoughly } from '../support/size.ts';
 import { writeAtomically } from '../support/write-file.ts';
@@ -15,7 +14,7 @@ export async function recordAccounting(drills: readonly Drill[], directory: stri
   const backups: AccountedBackup[] = [];
   const lines: string[] = [];
   try {
-    for (const [base, own] of groupBy(drills, ({ file }) => dirname(file))) {
+    for (const [base, own] of Map.groupBy(drills, ({ file }) => dirname(file))) {
       const found = await accountForBackups(base, { of: new Set(own.map(({ name }) => name)) });
       backups.push(...found);
       lines.push(...describe(found, relative(process.cwd(), join(base, WITHOUT_DRILL))));

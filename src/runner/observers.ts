@@ -15,7 +15,6 @@ import { toJson, writeRunReport } from '../pipeline/report/write.ts';
 import type { Seconds } from '../support/clock.ts';
 import { createPalette } from '../terminal/palette.ts';
 import { formatSummary } from '../terminal/summary.ts';
-import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { type EvidenceOptions, loadEvidenceTools, type Print, recordEvidence } from './evidence.ts';
 import type { RunSettings } from './jobs/settings.ts';
 import { audienceOf } from '../terminal/audience.ts';

@@ -2,7 +2,6 @@
 import type { Readable } from 'node:stream';
 import { dateOfDump, type DumpHeader } from '../support/date-of-dump.ts';
 import { HOUR, type WrittenDate } from '../support/dates-in-names.ts';
-import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
 import { isCalledZip } from '../support/file-extensions.ts';
@@ -118,6 +117,6 @@ const dateInside = (stored: Readable, file: StoredFile, point: RecoveryPoint) =>
 /** rsnapshot sets the time of `daily.0` with each copy. */
 async function timeOfCopy(point: RecoveryPoint, { path }: StoredFile): Promise<Evidence[]> {
   const [copy = ''] = /^.*?\/[a-z]+\.\d+(?=\/|$)/i.exec(path) ?? [];
-  const self = copy && iterate(await point.list([copy])).find((one) => one.path === copy);
+  const self = copy && Iterator.from(await point.list([copy])).find((one) => one.path === copy);
   return self ? says(nameTimeOf(copy), new Date(self.changedAt)) : [];
 }

@@ -1,7 +1,7 @@
 // Dates a plain copy of an application's file by the backup that contains it: its own time only says when somebody last edited it.
 import { posix } from 'node:path';
-import { iterate } from '../support/backports/backports.ts';
 import type { WrittenDate } from '../support/dates-in-names.ts';
+import { reiterable } from '../support/reiterable.ts';
 import { ABOUT, type Age, DAY, decideAge, evidenceOf, says } from './age.ts';
 import { DATE_IN_NAME, FILE_TIME } from './wording.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
@@ -55,6 +55,10 @@ export async function ageOfCopy(
 /** Hides subdirectories, which may be the backups of other machines, and logs, which a failing job still writes. */
 const onlyBeside = (point: RecoveryPoint, file: StoredFile): RecoveryPoint => ({
   ...point,
-  listAll: async (folder) =>
-    iterate(await point.list([folder])).filter(({ path }) => path === file.path || !ABOUT.test(path)),
+  listAll: async (folder) => {
+    const listed = await point.list([folder]);
+    return reiterable(() =>
+      Iterator.from(listed).filter(({ path }) => path === file.path || !ABOUT.test(path)),
+    );
+  },
 });

@@ -1,5 +1,5 @@
 // What a directory of a backup has, as a restore has to bring it.
-import { iterate } from '../support/backports/backports.ts';
+import { reiterable } from '../support/reiterable.ts';
 import type { StoredEntry, StoredFile } from './store.ts';
 
 /** @param file below the directory */
@@ -7,13 +7,15 @@ export const pathIn = (directory: StoredFile, file: Pick<StoredFile, 'path'>): s
   file.path.slice(directory.path === '/' ? 1 : directory.path.length + 1);
 
 export const entriesOf = (directory: StoredFile, below: Iterable<StoredFile>): Iterable<StoredEntry> =>
-  iterate(below)
-    .filter(({ isImplied }) => !isImplied)
-    .map(({ path, type, bytes, uid, gid, mode }) => ({
-      path: pathIn(directory, { path }),
-      type,
-      bytes,
-      uid,
-      gid,
-      mode,
-    }));
+  reiterable(() =>
+    Iterator.from(below)
+      .filter(({ isImplied }) => !isImplied)
+      .map(({ path, type, bytes, uid, gid, mode }) => ({
+        path: pathIn(directory, { path }),
+        type,
+        bytes,
+        uid,
+        gid,
+        mode,
+      })),
+  );

@@ -2,15 +2,13 @@
 import { posix } from 'node:path';
 import { noteNames } from '../support/redaction/file-name.ts';
 import { shownPath } from '../support/redaction/path.ts';
-import { escapeRegExp } from '../support/escape-reg-exp.ts';
 import { nearestName } from '../support/nearest-name.ts';
-import { iterate } from '../support/backports/backports.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
 
 /** Returns the files and directories that match, newest first, then by name from the last. */
 export async function findIn(point: RecoveryPoint, pattern: string): Promise<readonly StoredFile[]> {
   const { start, rest, isNamed } = startOf(pattern);
-  const listed = iterate(await point.list([start], isNamed));
+  const listed = Iterator.from(await point.list([start], isNamed));
   let found = listed.filter(({ path }) => !isNamed || path === start).toArray();
   // macOS stores `ä` as `a` and a combining mark.
   const decomposed = pattern.normalize('NFD');
@@ -63,7 +61,7 @@ export function matches(pattern: string, name: string): boolean {
   if (name.startsWith('.') && !pattern.startsWith('.')) return false;
   const source = pattern
     .normalize('NFC')
-    .replaceAll(/\\[*?]|[^]/g, (one) => WILDCARDS[one] ?? escapeRegExp(one.slice(-1)));
+    .replaceAll(/\\[*?]|[^]/g, (one) => WILDCARDS[one] ?? RegExp.escape(one.slice(-1)));
   return new RegExp(`^${source}$`, 'su').test(name.normalize('NFC'));
 }
 

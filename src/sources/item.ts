@@ -1,8 +1,8 @@
 // What a drill gets of a match: its files, its bytes, and the same of the backups before.
 import { posix } from 'node:path';
-import { iterate } from '../support/backports/backports.ts';
 import { readNames } from '../support/dates-in-names.ts';
 import { noteNames, shownFile } from '../support/redaction/file-name.ts';
+import { reiterable } from '../support/reiterable.ts';
 import { ABOUT } from './age.ts';
 import { NEWEST_FILE } from './wording.ts';
 import { decrypt } from './archives/decrypt.ts';
@@ -66,7 +66,8 @@ export async function itemOf(
   if (damaged[0]) throw missing(describeDamage(file.path, damaged[0], damaged.length - 1));
   // borg has files below a link if another path of its job went through it: it would write where that leads on this machine.
   const isSafe =
-    isDirectory && (links.size === 0 || !iterate(below).some(({ path }) => links.has(posix.dirname(path))));
+    isDirectory &&
+    (links.size === 0 || !Iterator.from(below).some(({ path }) => links.has(posix.dirname(path))));
   const previous = own.find(
     ({ series, takenAt }) => series === point.series && Number(takenAt) < Number(point.takenAt),
   );
@@ -91,7 +92,7 @@ export async function itemOf(
     restoreBy: isSafe ? point.restoreBy?.bind(point, file) : undefined,
     inParts: isSafe
       ? {
-          files: iterate(below).map((one) => ({ ...one, path: pathIn(file, one) })),
+          files: reiterable(() => Iterator.from(below).map((one) => ({ ...one, path: pathIn(file, one) }))),
           take: (paths) => partOf(item, point, select(file, below, paths)),
         }
       : undefined,

@@ -1,6 +1,6 @@
 // Recovery points of borg and tar, which can only list a whole archive: it is listed once, and searched in memory.
 import { posix } from 'node:path';
-import { iterate } from '../support/backports/backports.ts';
+import { reiterable } from '../support/reiterable.ts';
 import { FileList } from './file-list.ts';
 import type { RecoveryPoint, StoredFile, Summary } from './store.ts';
 import { isNamedAsManifest } from './manifest-name.ts';
@@ -21,8 +21,10 @@ export function listedPoints() {
       ({ summary } = listing);
       return listing;
     };
-    const select = async (isWanted: (path: string) => boolean): Promise<Iterable<StoredFile>> =>
-      iterate((await load()).files).filter(({ path }) => isWanted(path));
+    const select = async (isWanted: (path: string) => boolean): Promise<Iterable<StoredFile>> => {
+      const { files } = await load();
+      return reiterable(() => Iterator.from(files).filter(({ path }) => isWanted(path)));
+    };
     return {
       ...point,
       summary: async () => summary ?? (await load()).summary,

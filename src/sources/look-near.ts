@@ -1,6 +1,5 @@
 // Finds files beside another one in its recovery point.
 import { posix } from 'node:path';
-import { iterate } from '../support/backports/backports.ts';
 import { readLink } from './read-files.ts';
 import type { NearFile, RecoveryPoint, StoredFile } from './store.ts';
 
@@ -15,7 +14,7 @@ export async function lookNear(
   const look = async (path: string): Promise<StoredFile | undefined> => {
     const parent = posix.dirname(path);
     if (!isAbove(parent) && (await look(parent))?.type !== 'directory') return undefined;
-    return iterate(await point.list([parent])).find((one) => one.path === path);
+    return Iterator.from(await point.list([parent])).find((one) => one.path === path);
   };
   const found = await Promise.all(wanted.map(look));
   return found.map(

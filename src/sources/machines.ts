@@ -1,5 +1,4 @@
 // The machines whose backups a store has, and how messages name them.
-import { groupBy } from '../support/backports/backports.ts';
 import { formatDate } from './wording.ts';
 import type { RecoveryPoint } from './store.ts';
 
@@ -15,7 +14,7 @@ export const nameOfMachine = (points: readonly RecoveryPoint[]): string | undefi
 export function machinesOf(points: readonly RecoveryPoint[]): RecoveryPoint[][] {
   const machines = new Set(points.flatMap(({ host = '' }) => (CONTAINER.test(host) ? [] : host)));
   const only = machines.size === 1 ? [...machines][0] : undefined;
-  return [...groupBy(points, ({ host = '' }) => (CONTAINER.test(host) ? only : host)).values()];
+  return [...Map.groupBy(points, ({ host = '' }) => (CONTAINER.test(host) ? only : host)).values()];
 }
 
 export const describePoint = ({ name, takenAt }: RecoveryPoint): string =>

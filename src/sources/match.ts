@@ -2,7 +2,6 @@
 import { readNames } from '../support/dates-in-names.ts';
 import { finding } from '../support/errors.ts';
 import { verbatim } from '../support/verbatim.ts';
-import { groupBy } from '../support/backports/backports.ts';
 import { ABOUT, type Age, DAY, decideAge, evidenceOf } from './age.ts';
 import { formatDate } from './wording.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
@@ -132,4 +131,4 @@ export function datePoints(listed: readonly RecoveryPoint[], now: Date) {
 
 /** An older one would hide that something is missing since. @param points newest first */
 export const newestOfSeries = (points: readonly RecoveryPoint[]): RecoveryPoint[] =>
-  [...groupBy(points, ({ series }) => series).values()].flatMap(([newest]) => newest ?? []);
+  [...Map.groupBy(points, ({ series }) => series).values()].flatMap(([newest]) => newest ?? []);

@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import type { Seconds } from '../support/clock.ts';
 import { DrillError, usage } from '../support/errors.ts';
-import { iterate } from '../support/backports/backports.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
 import { describeNearest, startOf } from './find.ts';
 import { itemOf, newestUntil, pathOf } from './item.ts';
@@ -120,7 +119,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (type !== 'file' && type !== 'directory')
     throw missing(`${path} is neither a file nor a directory in ${place}`);
   const isEmpty =
-    type === 'file' ? bytes === 0 : iterate(item.entries).every((entry) => entry.type === 'directory');
+    type === 'file' ? bytes === 0 : Iterator.from(item.entries).every((entry) => entry.type === 'directory');
   if (isEmpty && !(type === 'directory' && (await options.mayBeEmpty?.(item))))
     throw missing(
       `${path} is empty in ${place}`,

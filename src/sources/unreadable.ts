@@ -2,7 +2,6 @@
 import { ENCRYPTION } from '../support/file-extensions.ts';
 import { count } from '../support/count.ts';
 import { type DrillError, finding } from '../support/errors.ts';
-import { groupBy } from '../support/backports/backports.ts';
 import type { Store } from './store.ts';
 
 /** By the names of their files. */
@@ -30,9 +29,9 @@ export function describeUnreadable(paths: readonly string[]): string | undefined
   const isKnown = encrypted.some((path) => !/\.enc$/i.test(path));
   if (encrypted.length > 0)
     return `${count(encrypted.length, 'encrypted dump')}${isKnown ? ': specify one here, and set `key` in `from`' : ', which swarm-drill cannot read'}`;
-  const [[kind, files] = []] = [...groupBy(paths, (path) => PACKED.exec(path)?.[1]?.toLowerCase())].filter(
-    ([ending]) => ending !== undefined,
-  );
+  const [[kind, files] = []] = [
+    ...Map.groupBy(paths, (path) => PACKED.exec(path)?.[1]?.toLowerCase()),
+  ].filter(([ending]) => ending !== undefined);
   return files && `${count(files.length, `${kind} file`)}, which swarm-drill cannot read`;
 }
 

@@ -1,4 +1,4 @@
-// Everything below a folder. A recursive `readdir` follows symbolic links in Node.js 24 and 26, and not in 20.
+// Everything below a folder. A recursive `readdir` follows symbolic links.
 import { type Dirent, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 

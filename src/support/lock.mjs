@@ -29,7 +29,7 @@ export async function withLock(path, body, options = {}) {
   }
 }
 
-/** Length of a name in the abstract namespace. Node.js 20 fills up shorter ones with zeros, and Node.js 24 does not: two names. */
+/** Length of a name in the abstract namespace. Some versions of Node.js fill up shorter ones with zeros, which gives two names. */
 const ABSTRACT_LENGTH = 108;
 
 /**

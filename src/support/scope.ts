@@ -3,7 +3,6 @@ import { orTimedOut } from './abort.ts';
 import { type Seconds, formatSeconds, seconds } from './clock.ts';
 import { DrillError } from './errors.ts';
 import { step, withSignal } from './trace.ts';
-import { AsyncDisposableStack } from './backports/backports.ts';
 import { harnessTimeout, scaled } from './timeout-scale.ts';
 
 const DEFAULT_LIMIT = seconds(60);

@@ -1,5 +1,4 @@
 // Marks texts that must not be reworded. A path in a backup may equal a path on the host, which messages shorten to `./data`.
-import { escapeRegExp } from './escape-reg-exp.ts';
 
 const texts = new Set<string>();
 
@@ -14,7 +13,7 @@ export function rewordAround(message: string, reword: (part: string) => string):
   const marked = [...texts].filter((text) => message.includes(text)).sort((a, b) => b.length - a.length);
   if (marked.length === 0) return reword(message);
   return message
-    .split(new RegExp(`(${marked.map(escapeRegExp).join('|')})`))
+    .split(new RegExp(`(${marked.map((text) => RegExp.escape(text)).join('|')})`))
     .map((part, index) => (index % 2 === 1 ? part : reword(part)))
     .join('');
 }

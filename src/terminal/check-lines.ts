@@ -21,7 +21,6 @@ import {
   reportsDataLoss,
 } from '../pipeline/report/view/drill/problems.ts';
 import { listDoubtRemedies, listRemedies } from '../pipeline/report/view/remedies.ts';
-import { groupBy } from '../support/backports/backports.ts';
 import { count } from '../support/count.ts';
 import { asReachedHere } from '../support/project.ts';
 import type { Palette } from './palette.ts';
@@ -112,7 +111,7 @@ const formatDoubts = (report: Report): string[] =>
  * @param usual the advice for items that have none of their own
  */
 function formatItems(items: readonly Item[], usual?: string): string[] {
-  return [...groupBy(items, (item) => adviceOf(item) ?? usual)]
+  return [...Map.groupBy(items, (item) => adviceOf(item) ?? usual)]
     .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined))
     .flatMap(([advice, own]) => [
       ...own.flatMap(({ text, details = [] }) => [formatItem(text), ...details.map((one) => `      ${one}`)]),

@@ -12,7 +12,6 @@ import { briefReason, listDoubts, testsOwnBackup } from '../pipeline/report/view
 import { listFacts } from '../pipeline/report/view/drill/summary-view.ts';
 import { buildUpgrade } from '../pipeline/report/view/drill/upgrade-view.ts';
 import { formatLongDate, NOT_MEASURED } from '../pipeline/report/view/format.ts';
-import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
 import { formatChecks, isOnlyWarning } from './check-lines.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
@@ -35,7 +34,7 @@ export function formatSummary(
   const drills = run.drills
     .filter(isStarted)
     .flatMap((report) => ['', ...formatDrill(report, colours, audience)]);
-  const byReason = groupBy(
+  const byReason = Map.groupBy(
     run.drills.filter((report) => !isStarted(report)),
     ({ reason }) => reason,
   );

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Report } from '../pipeline/report/schema.ts';
 import { PACKAGE } from '../support/project.ts';
-import { withResolvers, type Resolvers } from '../support/backports/backports.ts';
 
 /** What the program prints for each file. */
 export interface FileReports {
@@ -19,11 +18,11 @@ export class StartedDrills {
   readonly #program;
   /** Resolves when all drills have ended, and their lab is gone. */
   readonly ended: Promise<unknown>;
-  readonly #results = new Map<string, Resolvers<readonly Report[] | undefined>>();
+  readonly #results = new Map<string, PromiseWithResolvers<readonly Report[] | undefined>>();
 
   /** @param project its directory */
   constructor(files: readonly string[], project: string) {
-    for (const file of files) this.#results.set(file, withResolvers());
+    for (const file of files) this.#results.set(file, Promise.withResolvers());
     // In a process group of its own: Ctrl-C reaches it through vitest.
     this.#program = spawn(
       process.execPath,

@@ -166,9 +166,7 @@ describe('the pipeline of GitLab', () => {
     execFileSync('git', ['remote', 'add', 'origin', 'git@gitlab.example:shop/infra.git'], { cwd: project });
     execFileSync('git', ['add', '.'], { cwd: project });
     const main = join(ROOT, 'node_modules/gitlab-ci-local/dist/index.js');
-    // It uses methods of sets that Node.js 20 lacks.
-    const globals = ['--import', join(ROOT, 'dist/support/backports/newer-globals.cjs')];
-    const result = runTool(process.execPath, [...globals, main, '--preview'], { cwd: project });
+    const result = runTool(process.execPath, [main, '--preview'], { cwd: project });
     await rm(join(project, '.git'), { recursive: true });
     if (!result) throw new Error('expected Node.js to start');
     return result;

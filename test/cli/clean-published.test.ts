@@ -1,10 +1,9 @@
 // `clean --published` with what released versions wrote: test/fixtures/released/README.md lists the secrets in their reports.
-import { readFileSync, statSync } from 'node:fs';
+import { globSync, readFileSync, statSync } from 'node:fs';
 import { cp, readFile, rm } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { swarmDrill } from '../support/program.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
-import { globSync } from '../../src/support/backports/backports.ts';
 
 const SECRETS = /leaked-|Anna Sample/;
 const [SIGNED, UNSIGNED] = ['reports/2026-12-23T09-43-58Z', 'unsigned/2026-12-23T09-48-17Z'];

@@ -1,9 +1,8 @@
 // The code in the documentation: every TypeScript snippet that names its file compiles against the public entries.
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { globSync } from '../../src/support/backports/backports.ts';
 import { snippetsOf, typeSnippet } from '../support/manual/snippets.ts';
 
 const ROOT = join(import.meta.dirname, '../..');

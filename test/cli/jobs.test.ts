@@ -16,7 +16,6 @@ import { writeDrillReport, writeRunReport } from '../../src/pipeline/report/writ
 import { seconds } from '../../src/support/clock.ts';
 import { asText, notRecoveredSample } from '../support/report/samples.ts';
 import { ROOT, WITH_SOURCES } from '../support/program.ts';
-import { withResolvers } from '../../src/support/backports/backports.ts';
 
 const LAB: Lab = {
   host: 'unix:///nowhere/docker.sock',
@@ -181,7 +180,7 @@ test('a drill writes down which others run on its machine', async () => {
 });
 
 test('kills a drill whose code never yields', async () => {
-  const printed = withResolvers<string>();
+  const printed = Promise.withResolvers<string>();
   const hung = startDrillProcess({
     drill: await drill('hung', "console.log('hung'); for (;;);"),
     lab: LAB,
@@ -209,7 +208,7 @@ test('a drill that hangs is killed after its limit, and the run goes on', async 
 });
 
 test('what a drill started ends with it', async () => {
-  const printed = withResolvers<string>();
+  const printed = Promise.withResolvers<string>();
   const orphaning = `import { spawn } from 'node:child_process';
     const child = spawn('sleep', ['1000'], { stdio: 'inherit' });
     child.once('spawn', () => { console.log(child.pid); process.kill(process.pid, 'SIGKILL'); });`;

@@ -34,7 +34,7 @@ async function changedBy(imports: string): Promise<unknown> {
 }
 
 /** The copies of a library find each other there. */
-const OF_LIBRARIES = ['__core-js_shared__', '__zod_globalConfig', '__zod_globalRegistry'];
+const OF_LIBRARIES = ['__zod_globalConfig', '__zod_globalRegistry'];
 
 test('importing it changes no global of JavaScript, no module of Node.js and no listener', async () => {
   const imports = ['', '/workload', '/vitest'].map((entry) => `await import('swarm-drill${entry}');`);

@@ -1,9 +1,8 @@
 // Every command that reads the runs of older releases, with the passwords and rows that test/fixtures/released/README.md lists.
-import { readFileSync, statSync } from 'node:fs';
+import { globSync, readFileSync, statSync } from 'node:fs';
 import { cp, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import type { Verification } from '../../src/records/evidence/verify/verify.ts';
-import { globSync } from '../../src/support/backports/backports.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
 

@@ -1,9 +1,9 @@
 // That no test and no built-in drill is left out of the schedule, and that a skipped test is named.
+import { globSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { glob } from 'glob';
 import { expect, onTestFinished, test } from 'vitest';
 import { patternsOf, PROJECTS, TIMES } from '../schedule/projects.ts';
 import { RARELY } from '../schedule/rarely.ts';
@@ -16,11 +16,11 @@ async function findUnscheduled(cwd: string): Promise<string[]> {
   for (const project of Object.values(PROJECTS)) {
     if (!('files' in project)) continue;
     const { include, exclude } = patternsOf(project);
-    for (const file of await glob(include, { cwd, ignore: exclude })) scheduled.add(file);
+    for (const file of globSync(include, { cwd, exclude })) scheduled.add(file);
   }
-  const all = await glob('**/*.{test,spec}.{ts,mts,js,mjs}', {
+  const all = globSync('**/*.{test,spec}.{ts,mts,js,mjs}', {
     cwd,
-    ignore: ['node_modules/**', 'reports/**'],
+    exclude: ['node_modules', 'reports'],
   });
   return all.filter((file) => !scheduled.has(file)).sort();
 }
@@ -52,7 +52,7 @@ test('every pattern of the table finds a file', async () => {
   const patterns = Object.values(PROJECTS).flatMap((project) => ('files' in project ? project.files : []));
   expect(patterns).toEqual(expect.arrayContaining(Object.keys(RARELY)));
   for (const pattern of patterns)
-    expect(await glob(`test/${pattern}.test.ts`, { cwd: ROOT }), pattern).not.toEqual([]);
+    expect(globSync(`test/${pattern}.test.ts`, { cwd: ROOT }), pattern).not.toEqual([]);
 });
 
 test('every built-in drill has a tag that a step runs', async () => {

@@ -184,7 +184,7 @@ test('runs in the Node.js that started it, also at the first start', async () =>
   expect((await start(['node'])).stdout).toBe(process.execPath);
 });
 
-test.each(['18.20.4', '20.18.3', '21.7.3', '22.11.0'])(
+test.each(['20.19.0', '24.21.0', '25.9.0'])(
   'refuses Node.js %s before it installs anything',
   async (node) => {
     const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${node}' } })`;
@@ -192,7 +192,7 @@ test.each(['18.20.4', '20.18.3', '21.7.3', '22.11.0'])(
       NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(older)}`,
     });
     expect(exitCode).toBe(2);
-    expect(stderr).toContain(`expected Node.js 20 (from 20.19), or Node.js 22.12 or newer, got ${node}`);
+    expect(stderr).toContain(`expected Node.js 26 or newer, got ${node}`);
     expect(await installs()).toBe(0);
   },
 );

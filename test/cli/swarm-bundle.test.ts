@@ -28,39 +28,35 @@ test('it is one file of less than 10 MB, with the licenses of what it contains',
   for (const name of packages) expect(text).toMatch(new RegExp(`^// ${name} \\d[^:]*: \\S`, 'm'));
 });
 
-test.for(['oldest', 'current'])(
-  'prints help and refuses wrong usage, with the %s Node.js',
-  { timeout: 240_000 },
-  async (age, context) => {
-    const node = age === 'oldest' ? `${await folderOfNode(context, '20.9')}/node` : process.execPath;
-    const help = await run(node, [bundle.file, 'swarm', 'backup', '--help']);
-    expect(help).toMatchObject({ exitCode: 0, stderr: '' });
-    const original = await swarmDrill('swarm', 'backup', '--help');
-    expect(help.stdout).toBe(original.stdout.replaceAll('swarm-drill swarm', 'node swarm-drill.mjs swarm'));
+test('prints help and refuses wrong usage', async () => {
+  const node = process.execPath;
+  const help = await run(node, [bundle.file, 'swarm', 'backup', '--help']);
+  expect(help).toMatchObject({ exitCode: 0, stderr: '' });
+  const original = await swarmDrill('swarm', 'backup', '--help');
+  expect(help.stdout).toBe(original.stdout.replaceAll('swarm-drill swarm', 'node swarm-drill.mjs swarm'));
 
-    const wrong = await run(node, [
-      bundle.file,
-      'swarm',
-      'restore',
-      '--input',
-      'gone',
-      '--passphrase-file',
-      bundle.file,
-    ]);
-    expect(wrong).toMatchObject({ exitCode: 64, stdout: '' });
-    expect(wrong.stderr).toContain('Pass the file that `node swarm-drill.mjs swarm backup` wrote.');
+  const wrong = await run(node, [
+    bundle.file,
+    'swarm',
+    'restore',
+    '--input',
+    'gone',
+    '--passphrase-file',
+    bundle.file,
+  ]);
+  expect(wrong).toMatchObject({ exitCode: 64, stdout: '' });
+  expect(wrong.stderr).toContain('Pass the file that `node swarm-drill.mjs swarm backup` wrote.');
 
-    const engine = `unix://${bundle.directory}/missing.sock`;
-    const manifest = await run(node, [bundle.file, 'manifest', '--engine', engine, '--output', '-']);
-    expect(manifest).toMatchObject({ exitCode: 0, stdout: '' });
-    expect(manifest.stderr).toContain(`the engine at ${engine} does not answer`);
+  const engine = `unix://${bundle.directory}/missing.sock`;
+  const manifest = await run(node, [bundle.file, 'manifest', '--engine', engine, '--output', '-']);
+  expect(manifest).toMatchObject({ exitCode: 0, stdout: '' });
+  expect(manifest.stderr).toContain(`the engine at ${engine} does not answer`);
 
-    const unknown = await run(node, [bundle.file, 'run']);
-    expect(unknown).toMatchObject({ exitCode: 64, stdout: '' });
-    expect(unknown.stderr).toContain('expected a command: manifest, swarm');
-    expect(unknown.stderr).toContain('For other commands, such as `run`, install the npm package.');
-  },
-);
+  const unknown = await run(node, [bundle.file, 'run']);
+  expect(unknown).toMatchObject({ exitCode: 64, stdout: '' });
+  expect(unknown.stderr).toContain('expected a command: manifest, swarm');
+  expect(unknown.stderr).toContain('For other commands, such as `run`, install the npm package.');
+});
 
 test('it is a command where it has that name in a directory of PATH, and can write itself', async () => {
   const written = await run(process.execPath, [bundle.file, 'swarm', 'bundle', '--output', 'swarm-drill']);
@@ -77,14 +73,15 @@ test('it is a command where it has that name in a directory of PATH, and can wri
   expect(stderr).toContain('Pass the file that `swarm-drill swarm backup` wrote.');
 });
 
-test('refuses an older Node.js in words', async () => {
-  const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.8.1' } })`;
-  const preload = `--import=data:text/javascript,${encodeURIComponent(older)}`;
-  const { exitCode, stderr } = await run(process.execPath, [preload, bundle.file, '--version']);
+test('refuses an older Node.js in words', { timeout: 240_000 }, async (context) => {
+  const { exitCode, stderr } = await run(`${await folderOfNode(context, '20.9')}/node`, [
+    bundle.file,
+    '--version',
+  ]);
   expect({ exitCode, stderr }).toEqual({
     exitCode: 2,
     stderr:
-      'swarm-drill: Node.js 20.8.1 is too old for this single-file build of swarm-drill, which needs at least 20.9.0\nwhat to do: Upgrade Node.js to a current version.',
+      'swarm-drill: Node.js 20.9.0 is too old for this single-file build of swarm-drill, which needs version 26 or newer\nwhat to do: Upgrade Node.js to a current version.',
   });
 });
 

@@ -1,6 +1,6 @@
 // A seeded property test: a real backup of random data passes in both kinds of drill, and fails with the same finding after one mutation.
 // SEED draws other cases, and RUNS multiplies their number.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { reasonsOf } from '../support/findings.ts';
 import { needs } from '../support/needs.ts';

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
 import { parseImageName } from '../../src/lab/named/name.ts';
 import { standInFor } from '../../src/lab/named/stand-ins.ts';
-import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { BUSYBOX_NODE } from '../support/docker/busybox-node.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';

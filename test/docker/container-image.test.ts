@@ -8,7 +8,6 @@ import { composeImage, postgresImage } from '../../src/lab/image/recipes.ts';
 import { RUN_LABEL } from '../../src/lab/labels.ts';
 import { findLabelled } from '../../src/lab/sweep.ts';
 import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
-import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { buildImage, commandOfPage, inContainer, optionOfPage } from '../support/docker/container-image.ts';
 import { DockerHost, USER } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';

@@ -13,7 +13,6 @@ import { RUN_LABEL } from '../../src/lab/labels.ts';
 import { parseImageName } from '../../src/lab/named/name.ts';
 import { saveImage } from '../../src/lab/named/save.ts';
 import { findLabelled } from '../../src/lab/sweep.ts';
-import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
 import { manifestBytes } from '../support/manifest-bytes.ts';

@@ -15,7 +15,6 @@ import { findLabelled } from '../../src/lab/sweep.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
-import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
 /** The only image of the user's application, which needs a login. */

@@ -8,7 +8,6 @@ import { nodeRecipe } from '../../src/lab/image/engine-versions.ts';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
 import { postgresImage } from '../../src/lab/image/recipes.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
-import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';
 

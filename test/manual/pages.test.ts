@@ -1,4 +1,5 @@
 // Somebody follows the pages of the manual, one after the other, in the project of their sample: each file and command as it is printed.
+import { globSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -6,7 +7,6 @@ import { dumpOfFullShop } from '../own-backup/support/full-shop.ts';
 import { ROOT } from '../support/program.ts';
 import { SampleProject } from '../support/manual/sample-project.ts';
 import { blocksOf, walk } from '../support/manual/walk.ts';
-import { globSync } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
 /** Their project has only the example: its drills would otherwise be part of every later `run`. */

@@ -1,5 +1,6 @@
 // A drill has the key of an encrypted dump, and somebody kills it at a random moment. The next start leaves no key, no agent and no restored row.
 import { randomInt } from 'node:crypto';
+import { globSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +16,6 @@ import { createKey, type GpgKey } from '../support/gpg-key.ts';
 import { processesWith } from '../support/processes.ts';
 import { swarmDrillWith } from '../support/program.ts';
 import { Randomness } from '../support/randomness.ts';
-import { AsyncDisposableStack, globSync } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
 /** How often a drill is killed: 20 times in a nightly run. */

@@ -22,7 +22,6 @@ import { HttpServer } from '../support/http-server.ts';
 import { swarmDrillWith } from '../support/program.ts';
 import { SecretListener } from '../support/secret-listener.ts';
 import { initRestic } from '../support/restic.ts';
-import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
 const PLACES = [

@@ -1,4 +1,4 @@
-// The package on each version of Node.js that it is for. The other tests run on the one that started them.
+// The package on the oldest version of Node.js that it is for. The other tests run on the one that started them.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { InstalledPackage } from '../support/installed-package.ts';
 
 const LARGEST_MB = 200;
 
-/** What drills could use when swarm-drill brought Node.js 24. */
+/** Syntax that the loader of drills has to understand. */
 const NEWER_JAVASCRIPT = `
 async function useNewerJavaScript(): Promise<void> {
   await using undo = new AsyncDisposableStack();
@@ -21,7 +21,7 @@ await useNewerJavaScript();
 const withoutNotes = (printed: string): string =>
   printed.replaceAll(/^npm warn (?:Unknown \w+ config |(?:allow|install)-scripts).*\n?/gm, '');
 
-test.for(['20.19', '22', '24', '26'])('installs and runs a drill in Node.js %s', async (version, context) => {
+test.for(['26.0'])('installs and runs a drill in Node.js %s', async (version, context) => {
   const folder = await folderOfNode(context, version);
   await using project = await InstalledPackage.create({ PATH: `${folder}:${process.env['PATH']}` });
   expect(withoutNotes(project.warnings)).toBe('');

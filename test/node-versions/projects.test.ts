@@ -2,7 +2,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { folderOfNode } from '../support/conda-forge.ts';
 import { InstalledPackage } from '../support/installed-package.ts';
 import { VERDICT, watchDrill } from '../support/watched.ts';
 
@@ -11,29 +10,26 @@ const CONFIG = `import { drills } from 'swarm-drill/vitest';\nexport default { t
 
 // Every two of the three values occur together.
 test.for([
-  ['tarball', 'commonjs', '20.19'],
-  ['git', 'module', '20.19'],
-  ['git', 'commonjs', '24'],
-  ['tarball', 'module', '24'],
-] as const)('works from %s in a %s project on Node.js %s', async ([source, type, version], context) => {
-  const folder = await folderOfNode(context, version);
-  await using project = await InstalledPackage.inEmptyDirectory(source, {
-    PATH: `${folder}:${process.env['PATH']}`,
-  });
+  ['tarball', 'commonjs', '4'],
+  ['git', 'module', '4'],
+  ['git', 'commonjs', '5'],
+  ['tarball', 'module', '5'],
+] as const)('works from %s in a %s project with vitest %s', async ([source, type, version]) => {
+  await using project = await InstalledPackage.inEmptyDirectory(source);
   await project.run('npm', 'pkg', 'set', `type=${type}`);
-  await project.install('--save-dev', 'vitest@4');
+  await project.install('--save-dev', `vitest@${version}`);
   await writeFile(join(project.home, 'vitest.config.ts'), CONFIG);
   expect(await project.swarmDrill('init', '--example')).toMatchObject({ exitCode: 0, stderr: '' });
 
   const tests = await project.run('npx', 'vitest', 'run', '--reporter=verbose', DRILL);
   expect(tests.exitCode, tests.stdout + tests.stderr).toBe(0);
   expect(tests.stdout).toMatch(/✓ .*all orders are restored/);
-  // Node.js 24 warns of `url.parse` in docker-modem, unless that is in node_modules.
+  // Node.js warns of `url.parse` in docker-modem, unless that is in node_modules.
   expect(tests.stdout + tests.stderr).not.toMatch(/\(node:\d+\)/);
 
   const file = join(project.home, DRILL);
   const line = (await readFile(file, 'utf8')).split('\n').findIndex((text) => text.includes('rowCount')) + 1;
-  const command = [join(folder, 'node'), 'node_modules/.bin/swarm-drill'] as const;
+  const command = [process.execPath, 'node_modules/.bin/swarm-drill'] as const;
   await using watched = await watchDrill(DRILL, project.home, command);
   expect(await watched.until(VERDICT)).toMatch(/(?<!not-)recovered: example-typescript/);
   const saved = await watched.save(file, 'rowCount, 100', 'rowCount, 101');

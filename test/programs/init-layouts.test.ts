@@ -4,14 +4,13 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { UNFILLED } from '../../src/project/drill-file/placeholders.ts';
 import { initDrill } from '../../src/operations/init/init.ts';
 import { strftime } from '../support/strftime.ts';
-import { zstdOf } from '../support/zstd.ts';
 
 const ROWS = Array.from({ length: 20 }, (_, id) => id);
 const POSTGRES = `--\n-- PostgreSQL database dump\n--\nCREATE TABLE public.orders (id int);\nCOPY public.orders (id) FROM stdin;\n${ROWS.join('\n')}\n\\.\n`;
@@ -246,10 +245,10 @@ volumes: { db: {}, uploads: {} }
   {
     tool: 'tiredofit/db-backup',
     files: (night) => ({
-      [night('pgsql_shop_db_%Y%m%d-%H%M%S.sql.zst')]: zstdOf(POSTGRES),
+      [night('pgsql_shop_db_%Y%m%d-%H%M%S.sql.zst')]: zstdCompressSync(POSTGRES),
       [night('pgsql_shop_db_%Y%m%d-%H%M%S.sql.zst.md5')]: '0123456789abcdef  pgsql_shop_db.sql.zst\n',
-      [night('pgsql_crm_db_%Y%m%d-%H%M%S.sql.zst')]: zstdOf(POSTGRES),
-      [night('pgsql_globals_db_%Y%m%d-%H%M%S.sql.zst')]: zstdOf(ROLES),
+      [night('pgsql_crm_db_%Y%m%d-%H%M%S.sql.zst')]: zstdCompressSync(POSTGRES),
+      [night('pgsql_globals_db_%Y%m%d-%H%M%S.sql.zst')]: zstdCompressSync(ROLES),
       ...below('uploads'),
     }),
     restore: {
@@ -324,7 +323,7 @@ volumes: { db: {}, uploads: {} }
   },
   {
     tool: 'a script that names a dump as the stack, and only compresses',
-    files: (night) => ({ [night('shop-%Y-%m-%d.zst')]: zstdOf(POSTGRES), ...below('uploads') }),
+    files: (night) => ({ [night('shop-%Y-%m-%d.zst')]: zstdCompressSync(POSTGRES), ...below('uploads') }),
     restore: { db: { postgres: '/shop-*.zst' }, uploads: { files: '/uploads' } },
   },
   {

@@ -3,13 +3,13 @@ import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { execa, execaSync } from 'execa';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { listen, LOCAL } from '../../src/lab/forward/listen.ts';
 import { Relay, RELAY } from '../../src/lab/forward/relay.ts';
 import { needs } from '../support/needs.ts';
+import { duplexOf } from '../support/duplex.ts';
 
 /** Starts a server, and opens its port, which is taken here. */
 async function open(serve: (socket: Socket) => void) {
@@ -21,7 +21,7 @@ async function open(serve: (socket: Socket) => void) {
   const [file = '', ...args] = RELAY;
   const program = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(program, 'exit');
-  const relay = new Relay(Duplex.from({ readable: program.stdout, writable: program.stdin }));
+  const relay = new Relay(duplexOf({ readable: program.stdout, writable: program.stdin }));
   const refused: (number | undefined)[] = [];
   const listener = await listen(
     port,

@@ -12,7 +12,6 @@ import type { BackupDrillInput } from '../../src/project/drill-file/definition.t
 import { listFiles } from '../../src/pipeline/deploy/host-files.ts';
 import { findTargets, withFullPaths } from '../../src/project/drill-file/targets.ts';
 import { storesOf } from '../../src/pipeline/locate/find-stored.ts';
-import { groupBy } from '../../src/support/backports/backports.ts';
 import { MEND, WHY } from '../../src/pipeline/locate/origins/wording.ts';
 
 let home = '';
@@ -55,7 +54,7 @@ async function look(
     from,
   }: Partial<Pick<BackupDrillInput, 'restore'>> & { folder?: string; from?: string } = {},
 ) {
-  const services = groupBy(mounts, (mount) => /^(\w+): /.exec(mount)?.[1] ?? 'web');
+  const services = Map.groupBy(mounts, (mount) => /^(\w+): /.exec(mount)?.[1] ?? 'web');
   const file = join(project, folder, 'shop.yml');
   const compose = [...services].map(([name, own]) => [
     name,

@@ -170,7 +170,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   },
   // Drills and a real restore in a slow guest whose kernel has IPVS.
   ipvs: { when: 'sunday', files: ['ipvs/*'], workers: 1 },
-  // The package and a drill on each Node.js.
+  // The installed package: on the oldest Node.js, and in each kind of project.
   'node-versions': { when: 'saturday', files: ['node-versions/*'], workers: 1, limit: 900 },
   // Real Gitea, MediaWiki and DokuWiki: two good nights, and each damage on a first night.
   'applications-more': { when: 'sunday', files: ['applications/more/*'], workers: 1 },

@@ -1,6 +1,5 @@
 // A reporter of vitest that counts the skipped tests, in one line for each thing that the machine lacks. What they would prove is unproven here.
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
-import { groupBy } from '../../src/support/backports/backports.ts';
 import { count } from '../../src/support/count.ts';
 
 export class SkippedReporter implements Reporter {
@@ -16,7 +15,7 @@ export class SkippedReporter implements Reporter {
       .flatMap((module) => [...module.children.allTests('skipped')])
       .filter((test) => !isFiltered || test.meta().lacks !== undefined);
     // .ci/steps.sh collects the lines that begin with `skipped`.
-    for (const [reason, tests] of groupBy(skipped, reasonOf)) {
+    for (const [reason, tests] of Map.groupBy(skipped, reasonOf)) {
       const [file, ...others] = new Set(tests.map(({ module }) => module.relativeModuleId));
       const files = others.length > 0 ? `${file} and ${count(others.length, 'more file')}` : file;
       this.#vitest?.logger.log(`skipped: ${count(tests.length, 'test')}, ${reason} (${files})`);

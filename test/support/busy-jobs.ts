@@ -1,11 +1,11 @@
 // Ways to back up a database while the drill writes to it. One drill tries several, each on a server of its own.
+import { globSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import type { CheckResult } from '../../src/model/check.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
-import { globSync } from '../../src/support/backports/backports.ts';
 import { reasonsOf } from './findings.ts';
 import type { createJobProject } from './job-project.ts';
 import { MAIN } from './program.ts';

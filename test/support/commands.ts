@@ -1,6 +1,6 @@
 // Every command of the program with its arguments and flags.
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { globSync } from '../../src/support/backports/backports.ts';
 import { ROOT } from './program.ts';
 
 /** A command of Commander, as far as it is read here. */

@@ -26,7 +26,6 @@ import type {
 import type { Engine } from '../../src/lab/engine/engine.ts';
 import { EngineError } from '../../src/lab/engine/errors.ts';
 import { sendInput, type ContainerProcess } from '../../src/lab/engine/start-process.ts';
-import { withResolvers } from '../../src/support/backports/backports.ts';
 
 /** Files of a volume: contents by path relative to its root. */
 export type Files = Map<string, Buffer>;
@@ -515,7 +514,7 @@ export class InMemoryEngine implements Engine {
     const mounts = new Map(
       [...volumesOf(spec)].map(([volume, path]) => [path, this.files.get(volume) ?? new Map()]),
     );
-    const exit = withResolvers<number>();
+    const exit = Promise.withResolvers<number>();
     const received: Buffer[] = [];
     let stderr = '';
     let isOver = false;

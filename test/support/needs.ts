@@ -91,7 +91,7 @@ const KNOWN = {
 } satisfies Readonly<Record<string, Known>>;
 
 export type KnownNeed = keyof typeof KNOWN;
-/** A name of the table, or something else with whether the machine has it: `{ 'Node.js 24': major >= 24 }`. */
+/** A name of the table, or something else with whether the machine has it: `{ '/dev/kvm': existsSync('/dev/kvm') }`. */
 export type Need = KnownNeed | Readonly<Record<string, boolean>>;
 
 /** Returns the Python that has Pillow. Debian's Pillow is for Debian's Python, which may not be the first on the path. */

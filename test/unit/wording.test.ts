@@ -1,9 +1,9 @@
 // Shows the sentence of every finding, in docs/finding-codes.yml. Each wording of src/ has its samples at the same path in test/unit/.
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { adviceOf, type Finding, type Params, redactParams } from '../../src/model/finding.ts';
-import { globSync } from '../../src/support/backports/backports.ts';
 import { ROOT } from '../support/program.ts';
 
 type Maker = ((code: string, params?: Params) => Finding) & { readonly wording: object };

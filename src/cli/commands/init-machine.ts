@@ -8,7 +8,6 @@ import type { InitialisedProject } from '../../operations/init/initialised.ts';
 import { initMachine, type MachineOptions } from '../../operations/init/machine/init-machine.ts';
 import { adviseOnDraft } from '../../operations/init/manifest-advice.ts';
 import { findSource } from '../../operations/init/source.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { audienceOf, hasPerson } from '../../terminal/audience.ts';
@@ -88,7 +87,7 @@ const placeOf = (file: string, { line }: Todo): string => `${relative(process.cw
 /** A question that several drills have in common is printed once, with its lines. */
 function describeAll(projects: readonly Checked[]): string[] {
   const todos = projects.flatMap(({ file = '', todos: own }) => own.map((todo) => ({ file, todo })));
-  const shared = [...groupBy(todos, ({ todo }) => todo.topic?.key).values()].filter(
+  const shared = [...Map.groupBy(todos, ({ todo }) => todo.topic?.key).values()].filter(
     ([first, second]) => first?.todo.topic && second,
   );
   const isShared = new Set(shared.flat().map(({ todo }) => todo));

@@ -6,7 +6,6 @@ import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
 import { findEngine, openEndpoint, requireAnswer } from '../../lab/engine/endpoint.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { DRILL_LABEL, KEPT_LABEL, PART_LABEL, ROLE_LABEL, RUN_LABEL } from '../../lab/labels.ts';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { usage } from '../../support/errors.ts';
 
 export interface KeptRequest {

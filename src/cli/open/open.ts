@@ -3,7 +3,6 @@ import type { Duplex } from 'node:stream';
 import { listen, LOCAL, SERVES_EVERYONE } from '../../lab/forward/listen.ts';
 import { type LabPort, Relays } from '../../lab/forward/relays.ts';
 import { speaksOtherProtocol, webSchemeOf } from '../../pipeline/verify/expect/proposal.ts';
-import { AsyncDisposableStack, withResolvers } from '../../support/backports/backports.ts';
 import { labFailure, reasonOf } from '../../support/errors.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
@@ -19,7 +18,7 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
   await using drill = await findKept(request);
   const ports = await findPorts(drill.nodes, asked);
 
-  const end = withResolvers<'stopped' | 'gone'>();
+  const end = Promise.withResolvers<'stopped' | 'gone'>();
   using _signals = onInterrupt({
     stopGracefully: () => end.resolve('stopped'),
     stopImmediately: () => process.exit(EXIT.interrupted),

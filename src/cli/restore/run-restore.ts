@@ -7,7 +7,6 @@ import type { WithManager } from '../../operations/restore/change/swarm-state.ts
 import type { Outcome } from '../../operations/restore/outcome/outcome.ts';
 import { type TimedStep, writeReport } from '../../operations/restore/outcome/report.ts';
 import { restoreForReal, type RestoreRequest } from '../../operations/restore/restore.ts';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { type Selection, selectToRestore } from './select.ts';
 import { DrillError, hintOf, labFailure, reasonOf } from '../../support/errors.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';

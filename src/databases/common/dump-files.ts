@@ -1,5 +1,4 @@
 // A database that was dumped into one file for each table: the order of the files, and how a loader goes through them.
-import { groupBy } from '../../support/backports/backports.ts';
 import { type DrillError, isFinding } from '../../support/errors.ts';
 import type { Dump } from './dump-format.ts';
 import type { Outline } from './outline.ts';
@@ -69,5 +68,5 @@ export function inRounds<File extends { readonly outline: Outline }>(files: read
     rounds.set(file, round);
     return round;
   };
-  return [...groupBy(files, roundOf)].sort(([a], [b]) => a - b).map(([, round]) => round);
+  return [...Map.groupBy(files, roundOf)].sort(([a], [b]) => a - b).map(([, round]) => round);
 }

@@ -1,7 +1,6 @@
 // Counts every database of a MariaDB or MySQL server in production: read-only, with one transaction per table or partition. A query of
 // `information_schema` releases each table before it opens the next one.
 import type { ServiceRef } from '../../lab/containers/task.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import type { Definition } from '../common/definition.ts';
 import { giveWay } from '../common/give-way.ts';
 import {
@@ -51,7 +50,7 @@ export async function countLiveMariadb(
     const counted = table.parts && (await unlessRepartitioned(session, server, table, rowsOf(table.parts)));
     tables.push({ database: table.database, table: describeTable(table, counted) });
   }
-  const databases = [...groupBy(tables, ({ database }) => database)].map(([name, own]) => ({
+  const databases = [...Map.groupBy(tables, ({ database }) => database)].map(([name, own]) => ({
     name,
     tables: own.map(({ table }) => table),
   }));

@@ -1,5 +1,4 @@
 // Joins the parts of the catalog into one hash for each index, view, routine, account and grant.
-import { groupBy } from '../../support/backports/backports.ts';
 import { sha256 } from '../../support/sha256.ts';
 import type { Definition } from '../common/definition.ts';
 import type { Part } from './catalog.ts';
@@ -11,7 +10,7 @@ export function toDefinitions(parts: readonly Part[]): Definition[] {
   // Views have columns, too.
   const isWanted = ({ kind, database, table }: Part): boolean =>
     kind !== 'table' && (kind !== 'columns' || tables.has(`${database}\0${table}`));
-  const byName = groupBy(parts.filter(isWanted), (part) => Object.values(identify(part)).join('\0'));
+  const byName = Map.groupBy(parts.filter(isWanted), (part) => Object.values(identify(part)).join('\0'));
   return [...byName.values()].map((same) => ({ ...identify(same[0] as Part), hash: hashOf(same) }));
 }
 

@@ -2,7 +2,6 @@
 import type { Finding } from '../../model/finding.ts';
 import { unescapePrinted } from '../common/row-source.ts';
 import { quoteName, quoteText } from './sql.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { query, type MariadbServer } from './server.ts';
 import { found } from './wording.ts';
 
@@ -24,7 +23,7 @@ export async function warnOfLostCharacters(
     `SELECT table_schema, table_name, column_name FROM information_schema.columns JOIN information_schema.tables USING (table_schema, table_name)
       WHERE table_type = 'BASE TABLE' AND character_set_name = 'utf8mb4' AND table_schema IN (${databases.map(quoteText).join(', ')})`,
   );
-  const tables = groupBy(
+  const tables = Map.groupBy(
     columns.map((line) => line.split('\t').map(unescapePrinted)),
     ([database = '', table = '']) => `${database}.${table}`,
   );

@@ -7,7 +7,7 @@ import { quoteIdentifier } from '../../support/sql.ts';
 import { deletedBySerial, type LiveLimits, type LiveTable, OVER_BUDGET } from '../common/live-count.ts';
 import type { CountedFile, DatabaseFiles } from '../database.ts';
 import { copyLive } from './copy-live.ts';
-import { findSqlite, type RunStatements } from './run-statements.ts';
+import { runStatements } from './run-statements.ts';
 
 /** Virtual tables may need the application's extensions, and the tables of their indexes shrink with every merge. */
 const LIST = `SELECT hex(name) FROM sqlite_master t WHERE type = 'table' AND rootpage > 0 AND name NOT LIKE 'sqlite_%'
@@ -27,13 +27,11 @@ export async function countCopy(
     unknown: signal.aborted ? OVER_BUDGET : reason,
   });
   try {
-    const run = await findSqlite(signal);
-    if (!run) return unknown('counting needs Node.js 22.13 or newer, python3 or sqlite3');
     await using folder = await createPrivateFolder({ at: tmpdir() });
     const file = join(folder.path, 'copy');
     const copy = await copyLive(files, path, file, signal);
     if ('unknown' in copy) return unknown(copy.unknown);
-    const tables = await countTables(run, file, signal);
+    const tables = await countTables(file, signal);
     const estimated = 'the file kept changing while it was copied';
     const isConclusive = copy.isConsistent && !signal.aborted;
     if (!tables)
@@ -50,12 +48,8 @@ export async function countCopy(
   }
 }
 
-async function countTables(
-  run: RunStatements,
-  file: string,
-  signal: AbortSignal,
-): Promise<LiveTable[] | undefined> {
-  const listed = await run(file, [LIST], signal);
+async function countTables(file: string, signal: AbortSignal): Promise<LiveTable[] | undefined> {
+  const listed = await runStatements(file, [LIST], signal);
   const encoding = listed.pop();
   if (!encoding?.startsWith('UTF')) return undefined;
   const names = listed.map((hex) => new TextDecoder(encoding).decode(Buffer.from(hex, 'hex')));
@@ -65,7 +59,7 @@ async function countTables(
     `SELECT 'last ${index}=' || CAST(max(_rowid_) AS INTEGER) FROM ${quoteIdentifier(name)}`,
     `SELECT 'last ${index}=' || CAST(seq AS INTEGER) FROM sqlite_sequence WHERE hex(name) = '${listed[index]}'`,
   ]);
-  const lines = (await run(file, statements, signal)).map((line) => line.split('='));
+  const lines = (await runStatements(file, statements, signal)).map((line) => line.split('='));
   const numbers = new Map(lines.map(([key, value]) => [key, Number(value)]));
   return names.map((name, index) => {
     const rows = numbers.get(`rows ${index}`);

@@ -1,6 +1,5 @@
 // Redis and Valkey: what tells their services and their backups, and how their keys are counted.
 import type { ServiceVolume } from '../../lab/containers/volume.ts';
-import { iterate } from '../../support/backports/collections.ts';
 import { type Alone, lackingIf } from '../alone.ts';
 import { type DumpFromStore, type Dumps, type Loaded, textField } from '../dumps.ts';
 import { called, type FindBackups, foldersWith } from '../find-backups.ts';
@@ -47,7 +46,7 @@ const findBackups: FindBackups = (files, services) => {
 const DUMPS: Omit<Dumps, 'fields'> = {
   family: 'redis',
   versionIn: (head) => /(?:redis|valkey)-ver.([\d.]+)/s.exec(head.toString('latin1'))?.[1],
-  isFolder: (entries) => iterate(entries).some(({ path }) => /^[^/]+\.(?:manifest|aof)$/.test(path)),
+  isFolder: (entries) => Iterator.from(entries).some(({ path }) => /^[^/]+\.(?:manifest|aof)$/.test(path)),
   inVolume: {
     at: '/data/dump.rdb',
     findBackups,

@@ -7,7 +7,6 @@ import type { FilesTarget } from '../../project/drill-file/targets.ts';
 import { type Collected, collectedOf } from '../../sources/collected.ts';
 import { storeKindOf } from '../../sources/kinds.ts';
 import type { StoredItem } from '../../sources/store.ts';
-import { iterate } from '../../support/backports/backports.ts';
 
 /**
  * @param source of a mount: the full name of a volume, or the path of a bind mount
@@ -70,7 +69,7 @@ function droppedFrom({ target, item, mounted }: StoredTarget<FilesTarget>, isLoc
 }
 
 function droppedFromCopy({ dropped, rewrittenLinks }: Collected, { entries }: StoredItem): Aspect[] {
-  const lacksSymlink = iterate(entries).some(({ type, path }) =>
+  const lacksSymlink = Iterator.from(entries).some(({ type, path }) =>
     type === 'symlink'
       ? rewrittenLinks.some((link) => link.endsWith(`/${path}`))
       : // How `rclone --links` stores a symlink.

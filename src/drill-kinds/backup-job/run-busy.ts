@@ -8,7 +8,6 @@ import { backupToolsOf, watchServer } from '../../pipeline/verify/baseline/job/b
 import type { Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import { inspectContainers, isRunning } from '../../pipeline/verify/baseline/stack/service-containers.ts';
 import type { ServiceFacts } from '../../project/compose/facts.ts';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { type DrillError, isFinding } from '../../support/errors.ts';
 import { askOwn } from '../../support/own-question.ts';
 import { step } from '../../support/trace.ts';

@@ -1,5 +1,5 @@
 // Finds the runs of older releases that may show passwords and rows, and what keeps each from being changed. Nothing is written here.
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   ATTESTATIONS,
@@ -14,7 +14,6 @@ import type { History } from '../../records/history/history.ts';
 import { cleanJournals, shownReason } from '../runs/secrets.ts';
 import type { CleanedJournal } from '../journal/secrets.ts';
 import type { Replacements } from '../journal/secret-texts.ts';
-import { globSync } from '../../support/backports/backports.ts';
 
 /** What would no longer hold if a run were changed. */
 export type Cover = 'a signature' | 'a time stamp' | 'the ledger on a branch';

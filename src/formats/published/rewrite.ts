@@ -1,6 +1,6 @@
 // Writes runs that nothing covers again, without what they should not show. Plans, statements and the ledger name files and each other by their
 // hashes, so these follow. Only the hash of what is changed here is replaced: what somebody else has changed still fails `verify`.
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { LEDGER_FILE, PLAN_FILE, STATEMENT_FILE } from '../../records/evidence/format/files.ts';
@@ -15,7 +15,6 @@ import { parseLoosely } from '../../support/parse-loosely.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { harmlessLog } from '../../support/redaction/sentence.ts';
 import { sha256 } from '../../support/sha256.ts';
-import { globSync } from '../../support/backports/backports.ts';
 import type { PublishedRun } from './find.ts';
 
 /** Everything is written beside the runs first, and takes their place at the end. The caller holds the lock of the ledger. */

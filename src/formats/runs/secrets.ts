@@ -1,11 +1,10 @@
 // Applies the filter to a run of an older release: to its journals, and to the texts that the ledger and the statement repeat of them.
 // Nothing is written here.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { NOTHING_STARTED } from '../released-words.ts';
 import type { LedgerEntry } from '../../records/evidence/format/ledger.ts';
 import type { ShownReasons } from './ledger-reasons.ts';
-import { globSync } from '../../support/backports/backports.ts';
 import { parseJournal } from '../../drill/journal-reader.ts';
 import { buildReadableReport } from '../../pipeline/report/readable-report.ts';
 import type { Report, Run } from '../../pipeline/report/schema.ts';

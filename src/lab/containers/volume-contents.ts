@@ -6,7 +6,6 @@ import type { ArtifactReader, ArtifactWriter } from '../../model/method.ts';
 import { count } from '../../support/count.ts';
 import { finding } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { INPUT, listVolume } from './volume-list.ts';
 import type { Volume } from './volume.ts';
 
@@ -83,7 +82,10 @@ export async function compareContents(
   await filled;
   const { output } = await step('compare the volume with what was backed up', () => listed);
   const [, expected, restored, lines = ''] = /^(.*)\n(.*)\n([^]*)/.exec(output.toString('latin1')) ?? [];
-  const entries = groupBy(lines.split('\0').slice(0, -1), (line) => line.trimStart().split('//')[0] ?? '');
+  const entries = Map.groupBy(
+    lines.split('\0').slice(0, -1),
+    (line) => line.trimStart().split('//')[0] ?? '',
+  );
   const found = { missing: 0, changed: 0, extra: 0, rights: 0 };
   const named: string[] = [];
   let example: string | undefined;

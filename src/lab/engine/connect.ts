@@ -5,7 +5,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { parseUrl } from '../../support/backports/backports.ts';
 import { seconds } from '../../support/clock.ts';
 import { reasonOf, usage } from '../../support/errors.ts';
 import { configDirectory } from './contexts.ts';
@@ -16,7 +15,7 @@ import { loadDockerode } from '../../support/libraries.cjs';
 
 /** @throws DrillError `usage` */
 export function clientAt(host: string): Docker {
-  const url = parseUrl(host);
+  const url = URL.parse(host);
   const isSocket = url?.protocol === 'unix:' || url?.protocol === 'npipe:';
   if (isSocket && url.pathname.length > 1)
     return createClient({

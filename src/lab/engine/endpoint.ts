@@ -2,7 +2,6 @@
 // one, looks for an engine on this machine.
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { parseUrl } from '../../support/backports/backports.ts';
 import { DrillError, reasonOf, usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';
 import { clientAt, connect, unreachableReason } from './connect.ts';
@@ -15,7 +14,7 @@ import { type Endpoint, openTunnel } from './tunnel.ts';
  * @throws DrillError `usage` for anything else; `no-engine` if the tunnel fails
  */
 export async function openEndpoint(address: string): Promise<Endpoint> {
-  const url = parseUrl(address);
+  const url = URL.parse(address);
   if (url?.protocol === 'ssh:') return openTunnel(address);
   if (url === null && address !== '') {
     const ofContext = addressOfContext(address);

@@ -2,7 +2,6 @@
 import type Docker from 'dockerode';
 import { formatSeconds, type Seconds } from '../../support/clock.ts';
 import { reasonOf } from '../../support/errors.ts';
-import { withResolvers } from '../../support/backports/backports.ts';
 import { EngineError } from './errors.ts';
 import { harnessTimeout } from '../../support/timeout-scale.ts';
 
@@ -29,7 +28,7 @@ export async function sendRequest<T = unknown>(
 ): Promise<T> {
   // A request that is not aborted would keep this program from exiting.
   const abortSignal = limit === undefined ? undefined : AbortSignal.timeout(limit * 1000);
-  const { promise, resolve, reject } = withResolvers<T>();
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
   const options = { _query: query, _body: body };
   modem.dial(
     // docker-modem only adds a query after a question mark.

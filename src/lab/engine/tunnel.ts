@@ -4,7 +4,6 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { parseUrl } from '../../support/backports/backports.ts';
 import { seconds } from '../../support/clock.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
@@ -71,7 +70,7 @@ export async function openTunnel(address: string): Promise<Endpoint> {
 
 async function findSocket(target: readonly string[]): Promise<string> {
   const host = (await runProgram('ssh', ['-T', ...OPTIONS, ...target, FIND_SOCKET])).trim();
-  const url = parseUrl(host);
+  const url = URL.parse(host);
   if (url?.protocol !== 'unix:')
     throw new DrillError(`its docker CLI uses ${host}, which is not a socket on that machine`, {
       code: 'no-socket',

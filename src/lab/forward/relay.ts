@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
-import { withResolvers } from '../../support/backports/backports.ts';
 
 export const RELAY = ['python3', '-c', readFileSync(join(import.meta.dirname, 'relay.py'), 'utf8')];
 
@@ -88,7 +87,7 @@ export class Relay {
 
 /** One connection to a server in the lab. */
 class Connection extends Duplex {
-  readonly opened = withResolvers<undefined>();
+  readonly opened = Promise.withResolvers<undefined>();
   readonly #send: Send;
   #room = WINDOW;
   #resumeWriting: (() => void) | undefined;

@@ -7,7 +7,6 @@ import type { Engine } from '../engine/engine.ts';
 import { ignoreNotFound } from '../engine/errors.ts';
 import { type PullFailure, pullFailure } from '../named/pull-failure.ts';
 import type { MissingImage } from '../lab.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { platformOf } from './platform.ts';
 import { isOffline, requireOnline } from '../named/offline.ts';
 
@@ -123,7 +122,7 @@ export function unavailableError(
   missing: readonly Unavailable[],
   named: readonly MissingImage[] = [],
 ): DrillError {
-  const groups = [...groupBy(missing, ({ failure }) => failure)];
+  const groups = [...Map.groupBy(missing, ({ failure }) => failure)];
   const namesOf = (group: readonly Unavailable[]): string[] => group.map(({ reference }) => reference);
   const reason = [
     ...groups.map(([, group]) => `${namesOf(group).join(', ')} (${group[0]?.reason})`),

@@ -6,12 +6,11 @@ import { join, posix } from 'node:path';
 import { pipeline as pipeStreams, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { type Pack, pack } from 'tar-stream';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { eachEntry } from '../../support/program/tar-entries.ts';
 import { cached, keyOf } from '../image/cache.mjs';
-import { createZstdDecompress } from '../../support/backports/backports.ts';
 import { type ArchivedImage, type ArchiveTexts, imagesIn } from './archive-index.ts';
 
 /** In bytes; registries accept no larger manifest or configuration. */

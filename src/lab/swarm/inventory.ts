@@ -3,7 +3,6 @@ import { TOOL_LABEL } from '../labels.ts';
 import { sha256 } from '../../support/sha256.ts';
 import type { Member, NetworkInspection, ServiceInspection, TaskInspection } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { toComparableNetwork } from './network-spec.ts';
 import type { Node } from './node/node.ts';
 import { toComparableSpec, toPortableSpec } from './service/service-spec.ts';
@@ -118,7 +117,7 @@ export async function takeInventory(manager: Node, nodes: readonly Node[]): Prom
 
 /** Gives each node a unique name. Ready nodes that share a host name are numbered. A lost node is listed only if no ready one has its name. */
 export function namesOfHosts(members: readonly Member[]): Map<string, Member> {
-  const byHost = groupBy(members, ({ Description }) => Description.Hostname);
+  const byHost = Map.groupBy(members, ({ Description }) => Description.Hostname);
   return new Map(
     [...byHost].flatMap(([host, namesakes]) => {
       const ready = namesakes.filter(({ Status }) => Status.State === 'ready');

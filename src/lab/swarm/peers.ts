@@ -4,7 +4,6 @@ import { connect, type PeerCertificate } from 'node:tls';
 import { z } from 'zod';
 import { type Seconds, seconds } from '../../support/clock.ts';
 import { reasonOf } from '../../support/errors.ts';
-import { withResolvers } from '../../support/backports/backports.ts';
 import type { Node } from './node/node.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 
@@ -110,7 +109,7 @@ async function readCertificate(prober: Prober, address: string, usual: Seconds):
   const limit = scaled(usual);
   const port = Number(address.slice(address.lastIndexOf(':') + 1));
   const connection = await prober.dial(hostOf(address), port);
-  const { promise, resolve, reject } = withResolvers<undefined>();
+  const { promise, resolve, reject } = Promise.withResolvers<undefined>();
   const late = setTimeout(() => reject(new Error(`no answer within ${limit} s`)), limit * 1000);
   const secured = connect({ socket: connection, rejectUnauthorized: false }, () => resolve(undefined));
   secured.once('error', reject).once('close', () => reject(new Error('the connection was closed')));

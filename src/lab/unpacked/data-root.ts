@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { groupBy } from '../../support/backports/backports.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { parseImageName, repositoryOf } from '../named/name.ts';
 import { type Layer, layersDirectory, type UnpackedImage } from './records.ts';
@@ -73,7 +72,7 @@ function namesOf(images: readonly UnpackedImage[]): string {
     const name = parseImageName(reference);
     return { short: repositoryOf(name).replace(/^docker\.io\/(?:library\/(?=[^/]+$))?/, ''), name, id };
   });
-  const repositories = [...groupBy(named, ({ short }) => short)].map(
+  const repositories = [...Map.groupBy(named, ({ short }) => short)].map(
     ([short, same]) =>
       [short, Object.fromEntries(same.map(({ name, id }) => [`${short}:${name.tag}`, id]))] as const,
   );

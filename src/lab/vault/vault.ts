@@ -11,7 +11,6 @@ import type { Site } from '../swarm/site.ts';
 import type { Account, AccountKind } from '../../model/account.ts';
 import type { ArtifactFact } from '../../model/artifact.ts';
 import type { ArtifactMetadata, Method, ArtifactReader } from '../../model/method.ts';
-import { withResolvers } from '../../support/backports/backports.ts';
 import { FAILURES } from './failures.ts';
 import { sshBackend, type SshAccountKind } from './ssh-backend.ts';
 import type { Backend, AccessMode } from './backend.ts';
@@ -114,7 +113,7 @@ export class Vault {
     const isEncrypted = !method.loses.includes('encrypted in the vault');
     const files: Record<string, StoredFile> = {};
     const usageBefore = new Map<AccountKind, Promise<number>>();
-    const ended = withResolvers<undefined>();
+    const ended = Promise.withResolvers<undefined>();
     using _ = { [Symbol.dispose]: () => ended.resolve(undefined) };
     let waited = 0;
     // One backup after the other: what another one sends to the same account would be sealed half-way, and counted as this one's.

@@ -7,7 +7,6 @@ import { Outline } from '../../databases/common/outline.ts';
 import { isNamedAfterTable, isOfDirectoryFormat } from '../../pipeline/locate/one-database.ts';
 import { findTableDirectories } from '../../pipeline/locate/search/table-directories.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { DrillError } from '../../support/errors.ts';
 import { withoutEncryption } from '../../support/file-extensions.ts';
 import { writeAtomically } from '../../support/write-file.ts';
@@ -89,7 +88,7 @@ async function findSeries(from: StoreSource, store: Store): Promise<Series[]> {
   const paths = withDirectories(files.map(({ file }) => file.path)).filter(
     (path) => !isNamedAsManifest(path),
   );
-  const copies = groupBy(new Set(seriesOf(paths)), (pattern) => dumpName(withoutEncryption(pattern)));
+  const copies = Map.groupBy(new Set(seriesOf(paths)), (pattern) => dumpName(withoutEncryption(pattern)));
   const patterns = [...copies.values()]
     .flatMap((all) => onlyOf(all.map((pattern) => ({ pattern })))?.pattern ?? all)
     .sort((a, b) => Number(isNamedAsDump(b)) - Number(isNamedAsDump(a)) || a.localeCompare(b));

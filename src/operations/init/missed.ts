@@ -1,6 +1,5 @@
 // Which rows and files of a backup people would miss: those that belong together, and no logs, caches or previews.
 import { posix } from 'node:path';
-import { groupBy } from '../../support/backports/backports.ts';
 import { FileNames } from '../../pipeline/verify/application/rows/file-names.ts';
 import { PLAIN, readReference } from '../../pipeline/verify/application/rows/values.ts';
 import { comesAndGoes } from '../../pipeline/locate/search/comes-and-goes.ts';
@@ -71,4 +70,4 @@ const mostUsual = (
   paths: readonly string[],
   keyOf: (path: string) => string,
 ): readonly [string, readonly string[]] =>
-  [...groupBy(paths, keyOf)].sort(([, a], [, b]) => b.length - a.length)[0] ?? ['', []];
+  [...Map.groupBy(paths, keyOf)].sort(([, a], [, b]) => b.length - a.length)[0] ?? ['', []];

@@ -10,7 +10,6 @@ import type { Candidate } from '../../pipeline/locate/search/candidates.ts';
 import { isReplica } from '../../pipeline/locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../../pipeline/locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { yamlLine } from '../../support/yaml.ts';
 import type { Choices, Topic } from './choices.ts';
 import { proposeEmbedded } from './embedded-entries.ts';
@@ -135,7 +134,7 @@ export function proposeRestore(
     !filled.some(({ folder }) => folder !== undefined && isWithin(path, posix.resolve(folder))) &&
     (posix.basename(path).includes('*') || path.split('/').length <= 3);
   const copies = databases.length > 0 ? [] : all.filter(({ value }) => isCopy(value));
-  for (const [service, places] of groupBy(filled, (place) => place.service)) {
+  for (const [service, places] of Map.groupBy(filled, (place) => place.service)) {
     const unused = copies.filter(
       (copy) => !entries.some(({ value }) => Object.values(value as object).includes(copy.value)),
     );

@@ -4,7 +4,6 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { isNamedAsManifest } from '../../sources/manifest-name.ts';
-import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 import { ownerIsGone, ownerOfTag, tagOf } from '../../support/owner.ts';
 import { isDevice, replaceAtomically } from '../../support/write-file.ts';
 import type { Header } from '../../pipeline/verify/production/manifest/format.ts';
@@ -37,7 +36,7 @@ const TEMPORARY = String.raw`\.([\da-f-]+)\.tmp`;
 
 /** Spares the file of another run that is still active. */
 export async function removeTemporaryFiles(output: string): Promise<void> {
-  const pattern = new RegExp(`^${escapeRegExp(basename(output))}${TEMPORARY}$`);
+  const pattern = new RegExp(`^${RegExp.escape(basename(output))}${TEMPORARY}$`);
   for (const name of await readdir(dirname(output))) {
     const [, tag] = pattern.exec(name) ?? [];
     if (tag === undefined) continue;

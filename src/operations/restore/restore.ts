@@ -1,7 +1,6 @@
 // `swarm-drill restore`: what a drill rehearses in the lab, on real machines.
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import type { ReadDrill } from '../../drill-kinds/real-restore.ts';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { DrillError, hintOf, reasonOf, usage } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import { type CarriedOut, carryOut } from './carry-out.ts';

@@ -2,7 +2,6 @@
 import type { ContainerSummary, Labels } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { listOfService, serviceOf } from '../../lab/swarm/service/containers.ts';
 
 /** Only Swarm sets it. */
@@ -39,7 +38,7 @@ export async function listStarted(
   const { engine } = await swarm.manager();
   const services = (await engine.services.list()).map(({ Spec }) => [Spec.Name, true] as const);
   const containers = (await Promise.all(swarm.nodes.map((node) => listOwn(node.engine)))).flat();
-  const byService = groupBy(containers, serviceOf);
+  const byService = Map.groupBy(containers, serviceOf);
   return new Map([...services, ...[...byService].map(([name, all]) => [name, all.some(isAlive)] as const)]);
 }
 

@@ -6,7 +6,6 @@ import { openDump } from '../../databases/common/dump-format.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
 import type { Store, StoredFile, StoredItem } from '../../sources/store.ts';
 import type { FilesTarget } from '../../project/drill-file/targets.ts';
-import { iterate } from '../../support/backports/backports.ts';
 
 /** Returns the entry of the backup if it is the mounted file itself; undefined for a folder, and for a tar of one. */
 export async function findMountedFile(
@@ -19,7 +18,7 @@ export async function findMountedFile(
   if (!target.forRunbook && (!target.source.startsWith('/') || (await isFolder(target, item))))
     return undefined;
   const point = (await store.points()).find(({ name }) => name === pointName);
-  const listed = iterate((await point?.list([path], true)) ?? []).find((one) => one.path === path);
+  const listed = Iterator.from((await point?.list([path], true)) ?? []).find((one) => one.path === path);
   if (listed) return listed;
   // The store does not list what is in a tar.
   const [inTar] = await item.lookNear([posix.basename(path)]);

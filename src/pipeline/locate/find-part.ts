@@ -1,4 +1,5 @@
 // Tonight's part of an entry with `part`: chosen from what the store lists and what earlier drills have restored, before any node starts.
+import { reiterable } from '../../support/reiterable.ts';
 import { countFiles } from '../verify/trends/count-files.ts';
 import { afterFailure, afterRestore, choosePart, type Measured } from '../verify/trends/parts/choose.ts';
 import { readTurns, rememberTurns, type Turns } from '../verify/trends/parts/memory.ts';
@@ -10,7 +11,6 @@ import { splitAtTar } from '../../sources/archives/inside.ts';
 import { matches, partsOf } from '../../sources/find.ts';
 import { missing } from '../../sources/match.ts';
 import type { StoredFile, StoredItem } from '../../sources/store.ts';
-import { iterate } from '../../support/backports/backports.ts';
 import { utcNow } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import { WHOLE_DATABASE } from '../../project/drill-file/may-be-in-parts.ts';
@@ -59,10 +59,10 @@ export async function findPart(
   const turns = file === undefined ? undefined : (await readTurns(file))[name];
   // A database of any name is damaged without its log.
   const withLog = new Set(
-    iterate(files).flatMap(({ path }) => (SQLITE_LOG.test(path) ? [path.replace(SQLITE_LOG, '')] : [])),
+    Iterator.from(files).flatMap(({ path }) => (SQLITE_LOG.test(path) ? [path.replace(SQLITE_LOG, '')] : [])),
   );
   const choice = choosePart(
-    iterate(files).filter(({ type }) => type === 'file' || type === 'symlink'),
+    reiterable(() => Iterator.from(files).filter(({ type }) => type === 'file' || type === 'symlink')),
     {
       size: part.size,
       isAlways: (path) =>

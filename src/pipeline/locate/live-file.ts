@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import { embeddedDatabaseAt, isWithoutServer } from '../../databases/recognise.ts';
 import { withoutArchiveExtension } from '../../support/file-extensions.ts';
 import type { LiveFile } from '../../sources/copied-file.ts';
-import { iterate } from '../../support/backports/backports.ts';
 import type { DumpTarget, FilesTarget, StoredKind } from '../../project/drill-file/targets.ts';
 import { isExport, isNamedAsConfiguration } from './exports.ts';
 import { OF_TOOLS } from './search/top-folder.ts';
@@ -47,7 +46,7 @@ function databaseFile(inVolume: string, volumes: readonly string[]): LiveFile {
       const folder = posix.basename(path.slice(0, -inVolume.length)).toLowerCase();
       if (path.endsWith(`/${inVolume}`) && names.some((name) => isCalled(folder, name))) return true;
       const beside = await point.list([posix.dirname(file.path)]);
-      return iterate(beside).some((one) => one.path === `${file.path}-wal`);
+      return Iterator.from(beside).some((one) => one.path === `${file.path}-wal`);
     },
   };
 }

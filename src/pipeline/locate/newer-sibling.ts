@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import { matches, partsOf } from '../../sources/find.ts';
 import type { StoredFile } from '../../sources/store.ts';
-import { iterate } from '../../support/backports/backports.ts';
 import { HOUR } from '../../support/dates-in-names.ts';
 import {
   isCalledZip,
@@ -92,7 +91,7 @@ async function listAround({ target, item, store, mounted }: StoredTarget): Promi
     return own && { own, others: store.archives.all, patterns: store.archives.matched, isOfStore: true };
   }
   if (file.type !== 'file' || mounted || !isBackupFile(file.path)) return undefined;
-  const others = iterate(await point.list([posix.dirname(file.path)])).filter(
+  const others = Iterator.from(await point.list([posix.dirname(file.path)])).filter(
     ({ type, bytes }) => type === 'file' && bytes > 0,
   );
   return { own: file, others: others.toArray(), patterns: [target.path], isOfStore: false };

@@ -4,7 +4,6 @@ import { DATABASES, STANDALONE } from '../../databases/all.ts';
 import { type Outline, withoutSchema } from '../../databases/common/outline.ts';
 import { ABOUT } from '../../sources/age.ts';
 import { isNamedAsManifest } from '../../sources/manifest-name.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { plainNameOf } from '../../support/file-extensions.ts';
 import { isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
 
@@ -65,7 +64,7 @@ function findSeries(dumps: readonly OutlinedDump[]): string | undefined {
     (one) => !isNamedAfterTable(one) || !/\d{4}/.test([...one.outline.tables].join()),
   );
   const series = seriesOf(dated.map((one) => `/${nameOf(one)}`));
-  for (const [one, other] of groupBy(dated, (_, index) => series[index]).values())
+  for (const [one, other] of Map.groupBy(dated, (_, index) => series[index]).values())
     if (one && other) return `${nameOf(one)} and ${nameOf(other)} are backups of different dates`;
   return undefined;
 }

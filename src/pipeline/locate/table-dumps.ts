@@ -10,7 +10,6 @@ import type { DumpStart } from '../../databases/alone.ts';
 import { decrypt, openDecrypted } from '../../sources/archives/decrypt.ts';
 import { partsOf } from '../../sources/find.ts';
 import type { StoredItem } from '../../sources/store.ts';
-import { iterate } from '../../support/backports/backports.ts';
 import { HOUR } from '../../support/dates-in-names.ts';
 import { type DrillError, finding, isFinding, usage } from '../../support/errors.ts';
 import { isCalledZip, isTar } from '../../support/file-extensions.ts';
@@ -109,12 +108,13 @@ async function survey(item: StoredItem): Promise<TableDump[] | undefined> {
 
 /** @throws DrillError `usage` if it lists other files, too: the directory may be large, and is then not read */
 function listsSeveral(item: StoredItem): boolean {
-  const paths = iterate(item.entries)
-    .filter(({ type, path }) => type !== 'directory' && !isBesideDumps(path))
-    .map(({ path }) => path);
-  if (paths.filter(mayBeTableDump).take(2).toArray().length < 2) return false;
-  if (paths.some(isOfDirectoryFormat)) return false;
-  const other = paths.find((path) => !mayBeTableDump(path));
+  const paths = (): IteratorObject<string> =>
+    Iterator.from(item.entries)
+      .filter(({ type, path }) => type !== 'directory' && !isBesideDumps(path))
+      .map(({ path }) => path);
+  if (paths().filter(mayBeTableDump).take(2).toArray().length < 2) return false;
+  if (paths().some(isOfDirectoryFormat)) return false;
+  const other = paths().find((path) => !mayBeTableDump(path));
   if (other !== undefined) throw refuseFile(item, other);
   return true;
 }

@@ -14,7 +14,6 @@ import {
   isFromBackup,
   type Target,
 } from '../../project/drill-file/targets.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import type { StoredTarget } from './find-stored.ts';
 import { covers, findNewerSiblings } from './newer-sibling.ts';
 import { databaseOfDump, dumpName, isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
@@ -73,7 +72,7 @@ export async function findUnused(stored: readonly StoredTarget[], read: Drill): 
     ...newer.filter(({ pattern }) => !excused.some((one) => covers(one, pattern))),
     ...unused,
   ].toSorted((a, b) => Number(b.isNeeded) - Number(a.isNeeded));
-  return [...groupBy(sorted, ({ pattern }) => pattern).values()].flatMap(([first]) => first ?? []);
+  return [...Map.groupBy(sorted, ({ pattern }) => pattern).values()].flatMap(([first]) => first ?? []);
 }
 
 type Beside = Unused & Pick<StoredFile, 'path'>;

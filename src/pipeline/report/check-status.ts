@@ -1,6 +1,5 @@
 // How every output names and counts check results. "Not checked" is stored as `unproven` with `notChecked`, and shown separately.
 import { type CheckResult, isOfKind } from '../../model/check.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 
 export type CheckStatus = CheckResult['result'] | 'not checked';
 
@@ -61,7 +60,7 @@ export function describeNotChecked(
   const all = drills.flatMap(({ name, notChecked = [] }) =>
     notChecked.map(({ check, reason }) => ({ name, text: `${check}: ${reason}` })),
   );
-  return [...groupBy(all, ({ text }) => text)].map(
+  return [...Map.groupBy(all, ({ text }) => text)].map(
     ([text, own]) => `${text} (${own.map(({ name }) => name).join(', ')})`,
   );
 }

@@ -1,7 +1,6 @@
 // Lists the failures of a run by how long the recovery took: one class for each kind of failure, one row for each drill.
 import { listObjectives, type Verdict } from '../../drill/verdict/verdict.ts';
 import { roundToThousandths } from '../../support/clock.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { freeName } from '../../support/free-name.ts';
 import { countStatus } from './check-status.ts';
 import { findCriticalPath, sumByStep } from './measure/critical-path.ts';
@@ -16,7 +15,7 @@ export function buildFailures(drills: readonly Report[]): FailureClass[] {
   const sorted = drills
     .map((report) => ({ failure: report.failureClass, row: buildRow(report) }))
     .toSorted((a, b) => compareRows(a.row, b.row));
-  return [...groupBy(sorted, ({ failure }) => failure)].map(([failure, own]) => ({
+  return [...Map.groupBy(sorted, ({ failure }) => failure)].map(([failure, own]) => ({
     failure,
     page: `${FAILURE_PAGES}/${fileName(failure, taken)}.html`,
     rows: own.map(({ row }) => row),

@@ -1,6 +1,5 @@
 // Compares the backup methods of a run's drills: what each restored, what it lost, and how long it took.
 import { ASPECTS } from '../../model/aspect.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import type { Matrix, MatrixRow, Report, Step } from './schema.ts';
 import { warnOfUnequalLoad } from './measure/side-by-side.ts';
 import { roundToThousandths } from '../../support/clock.ts';
@@ -8,7 +7,7 @@ import { roundToThousandths } from '../../support/clock.ts';
 /** Builds one matrix for each kind of data, with a row per drill, in the order in which the drills ran. */
 export function buildMatrices(drills: readonly Report[]): Matrix[] {
   const compared = drills.filter(({ subject }) => subject !== null);
-  return [...groupBy(compared, ({ subject }) => subject?.of ?? '')].map(([of, own]) => {
+  return [...Map.groupBy(compared, ({ subject }) => subject?.of ?? '')].map(([of, own]) => {
     const rows = own.map(buildRow);
     // Columns that are empty in every row are left out.
     const seen = new Set(rows.flatMap(({ aspects }) => Object.keys(aspects)));

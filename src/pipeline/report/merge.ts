@@ -5,7 +5,6 @@ import path from 'node:path';
 import type { Approval } from '../../model/approval.ts';
 import { recordUnstarted, type Cause } from '../../drill/verdict/unstarted.ts';
 import { usage } from '../../support/errors.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { type Accounting, ACCOUNTING_FILE } from '../../model/accounting.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { readAccounting } from './accounting.ts';
@@ -86,7 +85,7 @@ function requireOneSplit(shards: readonly Shard[]): void {
 }
 
 function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
-  for (const [name, [first, second]] of groupBy(drills, (drill) => drill.name))
+  for (const [name, [first, second]] of Map.groupBy(drills, (drill) => drill.name))
     if (first && second)
       throw usage(
         `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,

@@ -1,12 +1,11 @@
 // Writes reports to disk, each file whole.
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { mkdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { Approval } from '../../model/approval.ts';
 import { runNameAt } from '../../support/clock.ts';
 import { reasonOf, usage } from '../../support/errors.ts';
 import { replaceLink, writeAtomically } from '../../support/write-file.ts';
-import { globSync } from '../../support/backports/backports.ts';
 import { readAccounting } from './accounting.ts';
 import { readEarlierResults } from './earlier-results.ts';
 import { FAILURE_PAGES } from './failures.ts';

@@ -17,7 +17,6 @@ import { STACK_LABEL } from '../../lab/swarm/service/service-spec.ts';
 import { homeOf, type Session } from '../deploy/session.ts';
 import { commonFolders } from '../locate/search/top-folder.ts';
 import { type Tops, topsCollector } from '../locate/top-folders.ts';
-import { iterate } from '../../support/backports/backports.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
 import { noteNames, shownFile } from '../../support/redaction/file-name.ts';
 import { askOwn } from '../../support/own-question.ts';
@@ -209,7 +208,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     if (!hasList) compared++;
     else if (count(entry, -1) < 0) others.set(nameOf(entry), entry);
   }
-  const missing = iterate(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
+  const missing = Iterator.from(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
   // Pipes, sockets and devices have no data, and restic leaves them out of its tars.
   const differences = missing
     .filter(({ type }) => type !== 'other')

@@ -1,7 +1,6 @@
 // Brings back the data of database servers, and counts it, while nothing runs that could write to them.
 import { Readable } from 'node:stream';
 import { minutes, type Seconds } from '../../support/clock.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
 import { labFailure, reasonOf, usage } from '../../support/errors.ts';
 import { currentSignal, step } from '../../support/trace.ts';
@@ -52,7 +51,7 @@ export async function fillServers(
 
   const needed = loads.filter((one) => !written.has(one) || isCountable(one.target.service));
   const started = [...servicesOf([...dumps, ...needed]), ...artifacts.map(({ service }) => service)];
-  const byServer = [...groupBy(dumps, ({ target }) => target.service).values()];
+  const byServer = [...Map.groupBy(dumps, ({ target }) => target.service).values()];
   using first = openAhead(byServer.flatMap((ofServer) => ofServer.slice(0, 1)));
   await startServers(session, started, limit, { withDumps: servicesOf(dumps), filled: servicesOf(stopped) });
   await Promise.all([

@@ -1,5 +1,4 @@
 // Finds the services and volumes of a stack by name, without a look at all of them each time: a stack may have thousands.
-import { groupBy } from '../../support/backports/backports.ts';
 
 type Named = { readonly name: string; readonly fullName: string };
 
@@ -12,7 +11,7 @@ export function allNamed<T extends Named>(all: readonly T[], name: string): T[] 
     const entries = all.flatMap((one) =>
       [...new Set([one.name, one.fullName])].map((key) => [key, one] as const),
     );
-    index = groupBy(entries, ([key]) => key);
+    index = Map.groupBy(entries, ([key]) => key);
     indexes.set(all, index);
   }
   return (index.get(name) ?? []).map(([, one]) => one as T);

@@ -1,7 +1,6 @@
 // Messages with the words of the compose files: `./gitea`, and not where this checkout has it.
 import { posix } from 'node:path';
 import type { StackFacts } from './facts.ts';
-import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 import { rewordAround } from '../../support/verbatim.ts';
 import { fieldPath } from '../../support/field-path.ts';
 
@@ -25,7 +24,7 @@ function withOwnPaths(stacks: readonly StackFacts[]): (message: string) => strin
   const mounted = (stack?.services ?? [])
     .flatMap(({ mounts }) => mounts.map(({ source }) => source))
     .filter((source) => source.startsWith(`${folder}/`))
-    .map(escapeRegExp);
+    .map((text) => RegExp.escape(text));
   if (others.length > 0 || mounted.length === 0) return withReadableEntries;
   // The first in each clause is the name. The backup may have the same path, which follows it.
   const name = new RegExp(`(?<![\\w/])(?:${[...new Set(mounted)].join('|')})(?![\\w.-]*\\w)`);

@@ -1,6 +1,5 @@
 // Where a stack keeps data: each volume and directory, with the service that owns it.
 import type { MountFacts, ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 
 export interface DataPlace {
   /** Key of the volume, path on the host, or `service:/path` for a volume without a name. */
@@ -46,7 +45,7 @@ export function findData({ services }: Pick<StackFacts, 'services'>): readonly D
       .filter(({ kind }) => kind !== 'tmpfs' && kind !== 'other')
       .map((mount) => ({ service, mount, name: nameOf(service, mount) })),
   );
-  return [...groupBy(uses, ({ name }) => name)].flatMap(([name, users]) => {
+  return [...Map.groupBy(uses, ({ name }) => name)].flatMap(([name, users]) => {
     const [owner] = users.toSorted((a, b) => distance(a.service, a.mount) - distance(b.service, b.mount));
     if (!owner) return [];
     const { service, mount } = owner;

@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { fromBER, Integer, Sequence } from 'asn1js';
 import { MessageImprint, TimeStampReq, TimeStampResp } from 'pkijs';
 import { DrillError, reasonOf } from '../../support/errors.ts';
-import { fetchWithProxy } from '../../support/backports/backports.ts';
 import { attempt, Unreadable } from './format/json.ts';
 import { parseToken, requireImprint } from './format/token.ts';
 
@@ -78,7 +77,7 @@ const copy = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
 async function post(url: string, body: Uint8Array<ArrayBuffer>, timeoutMs: number): Promise<Uint8Array> {
   try {
-    const response = await fetchWithProxy(url, {
+    const response = await fetch(url, {
       method: 'POST',
       headers: { 'content-type': 'application/timestamp-query', accept: 'application/timestamp-reply' },
       body,

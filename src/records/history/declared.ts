@@ -1,7 +1,7 @@
 // Whether the project still has a drill, without loading the files of drills: that takes longer than a monitor waits.
+import { globSync } from 'node:fs';
 import { relative } from 'node:path';
 import { listDrillFiles, toDrillFile } from '../../drill/file-name.ts';
-import { globSync } from '../../support/backports/backports.ts';
 import type { History } from './history.ts';
 
 /**

@@ -6,7 +6,6 @@ import { FILES_HERE } from '../evidence/format/files.ts';
 import type { EndEntry, LedgerEntry, MergeEntry, StartEntry } from '../evidence/format/ledger.ts';
 import { laterName, listRenames } from '../evidence/format/renames.ts';
 import { NOTHING_STARTED } from '../../formats/released-words.ts';
-import { groupBy, iterate } from '../../support/backports/backports.ts';
 import { findBreaks, parseEntry, parseLedger, readLedgerText, wholeLines } from './ledger.ts';
 import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
@@ -27,7 +26,7 @@ export async function readHistory(reports: string, ledger?: string) {
     reports,
     ledger: () => parseLedger(text),
     /** Newest first. A run is parsed when the caller comes to it: a status needs the newest of a thousand. */
-    runs: () => iterate(all).map(({ describe }) => describe()),
+    runs: () => Iterator.from(all).map(({ describe }) => describe()),
     /** Names of all drills that a run was ever started with, or has a result of. */
     drillNames: new Set(all.flatMap(({ planned }) => planned)),
     /** Numbers of lines of the ledger that were changed, or can't be read. */
@@ -63,7 +62,7 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     entries.filter((entry) => entry.event === 'removed').map((removal) => [removal.directory, removal]),
   );
   const renames = listRenames(entries);
-  const attestations = groupBy(
+  const attestations = Map.groupBy(
     entries.filter((entry) => entry.event === 'attest'),
     ({ of }) => of,
   );

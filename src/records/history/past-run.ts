@@ -6,7 +6,6 @@ import type { Verdict } from '../../drill/verdict/verdict.ts';
 import type { AttestationRole } from '../../model/approval.ts';
 import type { DrillResult, EndEntry } from '../evidence/format/ledger.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { upgradeReport } from '../../formats/journal/upgrade.ts';
 
 /** `running`: on this machine, now. `withdrawn`: the request was wrong, so that nothing was started. */
@@ -90,7 +89,7 @@ export const counts = ({ mergedInto, state }: PastRun): boolean =>
 
 /** Returns the results of each drill, by its name, in the order of the runs. */
 export const resultsByDrill = (runs: readonly PastRun[]): ReadonlyMap<string, readonly Occurrence[]> =>
-  groupBy(
+  Map.groupBy(
     runs.filter(counts).flatMap((run) => run.drills.map((result) => ({ run, result }))),
     ({ result }) => result.drill,
   );

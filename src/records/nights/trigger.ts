@@ -2,7 +2,6 @@
 import { closeSync, openSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import type { Trigger } from '../evidence/format/plan.ts';
-import { parseUrl } from '../../support/backports/backports.ts';
 import { withoutLogin } from './notify/secret.ts';
 
 /** By the variable that only this system sets: its name, and the address of the job. */
@@ -26,7 +25,7 @@ export function detectTrigger(): Trigger {
   const { env, stdin } = process;
   for (const [variable, name, urlOf] of SYSTEMS)
     if (env[variable]) {
-      const address = parseUrl(urlOf(env) ?? '');
+      const address = URL.parse(urlOf(env) ?? '');
       // A plan is published.
       return { kind: 'ci', name, url: address && withoutLogin(address).href };
     }

@@ -4,7 +4,6 @@ import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { formatSeconds, type Seconds } from '../../support/clock.ts';
 import { labFailure } from '../../support/errors.ts';
 import { takeLock } from '../../support/lock.mjs';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 
 /**
  * Takes the turn of this machine, for all runs that use the same cache directory. The kernel gives it back when the process dies.

@@ -4,7 +4,6 @@ import type { OtherDrills } from '../../drill/runtime.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
-import { hideExperimentalWarnings } from '../../support/quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
 import { askForBackup, askForImages } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
@@ -18,7 +17,6 @@ import { FOR_STORED } from './idle-process.ts';
 import { loadYamlDrills } from '../select/load-parts.ts';
 
 endWithProgram();
-hideExperimentalWarnings();
 forwardRedactedText();
 const unhandled = watchUnhandled();
 // The first process of a run starts early, so it can load these modules while the lab opens.

@@ -9,7 +9,6 @@ import { describeError, DrillError, hintOf, reasonOf, reworded, usage } from '..
 import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import { loadOwnCode } from '../jobs/unhandled.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { loadTypeScriptDrills, loadYamlDrills } from './load-parts.ts';
 
 const SUFFIXES = '*.drill.ts or *.drill.yml';
@@ -50,7 +49,7 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
       );
     found.push(...meant);
   }
-  return [...groupBy(found, ({ name }) => name).values()].flatMap(requireOneFile);
+  return [...Map.groupBy(found, ({ name }) => name).values()].flatMap(requireOneFile);
 }
 
 export const listDrillNames = (): string[] => listDrillFiles(PROJECT).map(({ name }) => name);

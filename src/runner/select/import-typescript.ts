@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { createJiti } from 'jiti';
 import * as index from '../../index.ts';
-import '../../support/backports/newer-globals.cjs';
 import { isClone, PACKAGE } from '../../support/project.ts';
 import * as workload from '../../workload.ts';
 import { BABEL_PLUGINS } from './babel-plugins.ts';

@@ -1,34 +1,35 @@
 // Lets `watch` load the modules of the project again, and tells which ones a drill has imported.
-import module from 'node:module';
-import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import * as hooks from './resolve-hook.ts';
+import { createRequire, type ModuleHooks, registerHooks, type ResolveHookSync } from 'node:module';
+import { fileURLToPath } from 'node:url';
+
+const DIST = fileURLToPath(new URL('../..', import.meta.url));
 
 /** jiti keeps TypeScript, JSON and CommonJS here. */
-const { cache } = module.createRequire(import.meta.url);
-const saves = new Int32Array(new SharedArrayBuffer(4));
-let resolved: MessagePort | undefined;
+const { cache } = createRequire(import.meta.url);
+/** The paths that the hook has seen. */
+const resolved: string[] = [];
+let saves = 0;
+let hooks: ModuleHooks | undefined;
+
+const isOfProject = (file: string): boolean => !file.startsWith(DIST) && !file.includes('/node_modules/');
+
+/** jiti leaves ES modules in JavaScript to Node.js, which runs each URL only once. They get another URL after each save. */
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const found = next(specifier, context);
+  if (!found.url.startsWith('file:') || !isOfProject(fileURLToPath(found.url))) return found;
+  resolved.push(fileURLToPath(found.url));
+  return { ...found, url: `${found.url}?save=${saves}` };
+};
 
 /** From now on, the modules of the project run again when they are imported. */
 export function forgetProjectModules(): void {
-  resolved ??= registerHook();
+  hooks ??= registerHooks({ resolve });
   for (const file of takeProjectModules()) Reflect.deleteProperty(cache, file);
-  Atomics.add(saves, 0, 1);
+  saves++;
 }
 
 /** Returns the paths of the project's modules that were imported since `forgetProjectModules`; ES modules in JavaScript only once. */
-export function takeProjectModules(): string[] {
-  const files = Object.keys(cache).filter(hooks.isOfProject);
-  for (let next; resolved && (next = receiveMessageOnPort(resolved));) files.push(next.message as string);
-  return files;
-}
-
-/** `registerHooks` exists since Node.js 22.15, and `register` is deprecated since 26. */
-function registerHook(): MessagePort {
-  const { port1, port2 } = new MessageChannel();
-  const data = { saves, resolved: port2 };
-  const { registerHooks } = module as { registerHooks?: (hooks: object) => void };
-  hooks.initialize(data);
-  if (registerHooks) registerHooks({ resolve: hooks.resolve });
-  else module.register('./resolve-hook.js', { parentURL: import.meta.url, data, transferList: [port2] });
-  return port1;
-}
+export const takeProjectModules = (): string[] => [
+  ...Object.keys(cache).filter(isOfProject),
+  ...resolved.splice(0),
+];

@@ -25,8 +25,6 @@ import { LineView } from '../../terminal/line-view.ts';
 import { createPalette } from '../../terminal/palette.ts';
 import { ProgressTracker } from '../../terminal/progress-tracker.ts';
 import { formatDrill } from '../../terminal/summary.ts';
-import { withResolvers } from '../../support/backports/backports.ts';
-import { hideExperimentalWarnings } from '../../support/quiet-node.ts';
 import { filesOfDrill, loadAnew } from './reload.ts';
 import { watchSaves } from './saves.ts';
 import { firstChanged, readSources } from './what-changed.ts';
@@ -34,7 +32,6 @@ import { firstChanged, readSources } from './what-changed.ts';
 type Event = { readonly type: 'save'; readonly at: number } | { readonly type: 'again' | 'over' | 'stop' };
 
 endWithProgram();
-hideExperimentalWarnings();
 forwardRedactedText();
 traceOrigins();
 const unhandled = watchUnhandled();
@@ -139,13 +136,13 @@ const imagesOf = ({ images, engineVersion, otherEngineVersions }: Conditions): s
   JSON.stringify([images, engineVersion, otherEngineVersions]);
 
 function listenToKeys(onShell: () => void) {
-  let pressed = withResolvers<Event>();
+  let pressed = Promise.withResolvers<Event>();
   process.on('message', (message) => {
     const { type } = message as ToDrill;
     if (type === 'shell') onShell();
     if (type !== 'again' && type !== 'over' && type !== 'stop') return;
     const { resolve } = pressed;
-    if (type !== 'stop') pressed = withResolvers<Event>();
+    if (type !== 'stop') pressed = Promise.withResolvers<Event>();
     resolve({ type });
   });
   return { next: () => pressed.promise };

@@ -6,7 +6,6 @@ import { createPrivateFolder } from '../../support/private-folder.ts';
 import { filter, runProgram, streamProgram } from '../../support/program/command.ts';
 import { decompressorFor, readStart } from '../../support/program/decompress.ts';
 import { decodeText } from '../../support/read-text.ts';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { isZip, tarOfZip } from './zip.ts';
 import type { Keys } from '../store.ts';
 import { loadAge } from '../../support/libraries.cjs';

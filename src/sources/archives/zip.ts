@@ -6,7 +6,6 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { type Pack, pack } from 'tar-stream';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';

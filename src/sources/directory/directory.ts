@@ -144,7 +144,7 @@ async function look(
   file: Buffer,
   path: string,
   owners: Owners,
-  how = lstat,
+  how: (path: Buffer) => Promise<Stats> = lstat,
 ): Promise<StoredFile | undefined> {
   const found = await how(file).catch((error: NodeJS.ErrnoException) => {
     // Removed since it was listed: the directory is in use.

@@ -1,10 +1,10 @@
 // The labels that rustic gives its snapshots. restic reads the same repositories, and prints no field that it does not know.
+import { createZstdDecompress } from 'node:zlib';
 import { createDecipheriv } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { createZstdDecompress } from '../../support/backports/zstd.ts';
 
 /** In bytes: a file is a nonce, the encrypted text, and a MAC, which restic has checked when it listed the snapshots. */
 const [NONCE, MAC] = [16, 16];

@@ -6,7 +6,6 @@ import { FileList } from '../file-list.ts';
 import { ROOT } from '../root.ts';
 import type { Sought, StoredFile } from '../store.ts';
 import { linesOf } from '../tool.ts';
-import { iterate } from '../../support/backports/backports.ts';
 
 /** By path: itself and what is in it. */
 type Listing = ReadonlyMap<string, FileList>;
@@ -64,7 +63,7 @@ export class Listings {
     const folder = posix.dirname(path);
     const listed = (await this.#known.get(keyOf(id, false, folder)))?.get(folder);
     if (!listed || path === '/') return undefined;
-    const found = iterate(listed)
+    const found = Iterator.from(listed)
       .filter((one) => one.path === path)
       .toArray();
     return found[0]?.type === 'directory' ? undefined : found;

@@ -5,7 +5,7 @@ import { finished } from 'node:stream/promises';
 import { z } from 'zod';
 import { readNames } from '../../support/dates-in-names.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
-import { iterate } from '../../support/backports/backports.ts';
+import { reiterable } from '../../support/reiterable.ts';
 import { says } from '../age.ts';
 import { cacheOf } from '../cache.ts';
 import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
@@ -203,7 +203,7 @@ function pointOf(
     list: (paths, areNamed = false) => list(id, paths, areNamed),
     async listAll(directory) {
       const all = await list(id, [directory], true);
-      return iterate(all).filter(({ path }) => path !== directory);
+      return reiterable(() => Iterator.from(all).filter(({ path }) => path !== directory));
     },
     open: async ({ path }) => read('dump', id, path),
     tarLacksOthers: 'its named pipes and devices were left out: `restic dump` omits them',

@@ -41,8 +41,8 @@ export async function runProgram(
       ...(rest.input === undefined ? {} : { stdin: 'pipe' }),
     });
     endIf(running, isHopeless);
-    if (hasChildren) endGroupWithThisProcess(running);
-    else if (rest.detached !== true) noteChild(running);
+    if (hasChildren) endGroupWithThisProcess(running.nodeChildProcess);
+    else if (rest.detached !== true) noteChild(running.nodeChildProcess);
     const { stdout, stderr } = await running;
     if (typeof stderr === 'string') onWarnings?.(stderr);
     return typeof stdout === 'string' ? stdout : '';
@@ -79,8 +79,8 @@ export function streamProgram(
     buffer: { stdout: false },
   });
   endIf(running, isHopeless);
-  noteChild(running);
-  giveWay(running);
+  noteChild(running.nodeChildProcess);
+  giveWay(running.nodeChildProcess);
   const { stdin, stdout } = running;
   // Not a pipe through a second stream: that takes twice as long for the gigabytes of a volume.
   const output = new Readable({

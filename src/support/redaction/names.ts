@@ -2,7 +2,6 @@
 import { isSecret } from './passwords.ts';
 import { isProgram } from './programs.ts';
 import { KNOWN_WORDS } from './words.ts';
-import { escapeRegExp } from '../escape-reg-exp.ts';
 
 const names = new Set<string>();
 const pathParts = new Set<string>();
@@ -47,7 +46,7 @@ export const withoutAnySecret = (text: string): string =>
     .reduce((rest, secret) => rest.replaceAll(standingAlone(secret), '…'), withoutSecrets(text));
 
 function standingAlone(secret: string): RegExp {
-  const word = escapeRegExp(secret);
+  const word = RegExp.escape(secret);
   if (!KNOWN_WORDS.has(secret.toLowerCase()))
     return new RegExp(String.raw`(?<![a-zA-Z\d])${word}(?![a-zA-Z\d])`, 'g');
   // A gap in `shop_default`, or in `password authentication failed`, would tell the password.

@@ -1,10 +1,10 @@
 // Reads a swarm file. It counts as complete only when every byte was compared.
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { createZstdDecompress } from 'node:zlib';
 import type { Header } from 'tar-stream';
 import { z } from 'zod';
 import { DrillError, finding, reasonOf } from '../../support/errors.ts';
-import { createZstdDecompress } from '../../support/backports/backports.ts';
 import { matchEntries } from './entries.ts';
 import { type FileFact, FORMAT, type Manifest, manifestSchema, missingParts, VERSION } from './manifest.ts';
 import { FETCH_AGAIN, type OpeningKey, openSealed } from './seal.ts';

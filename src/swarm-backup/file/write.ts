@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { createZstdCompress } from 'node:zlib';
 import { pack, type Pack } from 'tar-stream';
-import { createZstdCompress } from '../../support/backports/backports.ts';
 import type { FileFact, Manifest } from './manifest.ts';
 import { type OpeningKey, type SealingKey, sealStream } from './seal.ts';
 import type { BackupTarget } from './target.ts';

@@ -80,7 +80,7 @@ export class Container {
     const options = { stdio: ['ignore', log.fd, log.fd] as never, detached: true, reject: false };
     const server = execa('chroot', this.#entering([...Entrypoint, ...Cmd], env), options);
     await waitUntil(`the server in ${this.root}`, async () =>
-      server.exitCode === null
+      server.nodeChildProcess.exitCode === null
         ? { done: await ask() }
         : { giveUp: `it has ended:\n${await readFile(`${this.root}.log`, 'utf8')}` },
     );

@@ -1,8 +1,7 @@
 // What goes wrong with the data of a night before it is backed up. Files keep their times, owners and permissions.
-import { readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { glob, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { glob } from 'glob';
 import type { Night } from './nights.ts';
 
 /** @param nights the folder that `makeNights` returns */
@@ -51,8 +50,8 @@ const firstHalf = (bytes: Buffer): Buffer => bytes.subarray(0, Math.floor(bytes.
 const isPicture = (bytes: Buffer): boolean => /^(ffd8ff|89504e47)/.test(bytes.toString('hex', 0, 4));
 
 async function filesIn(folder: string, pattern: string): Promise<string[]> {
-  const found = await glob(pattern, { cwd: folder, withFileTypes: true });
-  const files = found.filter((entry) => entry.isFile()).map((entry) => entry.fullpath());
+  const found = await Array.fromAsync(glob(pattern, { cwd: folder, withFileTypes: true }));
+  const files = found.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   if (files.length === 0) throw new Error(`no file in ${folder} matches ${pattern}`);
   return files.sort();
 }

@@ -1,5 +1,5 @@
 // What the generators of the property test return.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RoundTrip } from '../support/host.ts';
 
 export interface RandomCase {

@@ -1,5 +1,5 @@
 // How Postgres, MariaDB and SQLite write what a random schema has, and how each is dumped and restored.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type RoundTrip, sql } from '../support/host.ts';
 import { awkwardText } from './case.ts';
 

@@ -1,5 +1,5 @@
 // Random tables with rows, checks, indexes and views.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sql } from '../support/host.ts';
 import { awkwardText, type RandomCase } from './case.ts';
 import { type Dialect, texts } from './dialects.ts';

@@ -1,5 +1,5 @@
 // Random directory trees, archived and extracted with tar.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { awkwardText, type RandomCase } from './case.ts';
 
 const name = awkwardText('\\\n\t*$🙂', 6);

@@ -11,7 +11,6 @@ import { parseCounts } from '../../../src/pipeline/verify/trends/counts-file.ts'
 import type { ServiceFacts, StackFacts } from '../../../src/project/compose/facts.ts';
 import { countLines } from '../../../src/operations/init/count-lines.ts';
 import type { Swarm } from '../../../src/lab/swarm/swarm.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { textsOf } from '../../../src/project/compose/raw.ts';
 
 const undo = new AsyncDisposableStack();

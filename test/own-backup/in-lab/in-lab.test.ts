@@ -12,7 +12,6 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { ownAddress, serveEngine, writesIn } from '../support/production.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
 import { findingOf } from '../../support/findings.ts';
 import { describeWorthless } from '../../../src/pipeline/verify/checks/wording/without-data.ts';

@@ -7,7 +7,6 @@ import type { Report, Run } from '../../../src/pipeline/report/schema.ts';
 import { MAIN, ROOT } from '../../support/program.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
 import { expectVerdict } from '../../support/expected-finding.ts';
 

@@ -7,7 +7,6 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../support/drills.ts';
 import { type Damage, dumpOfFullShop, ROLES } from '../support/full-shop.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
 import { type ExpectedFinding, faultsOf, like } from '../../support/expected-finding.ts';
 

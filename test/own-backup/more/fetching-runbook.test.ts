@@ -7,7 +7,6 @@ import { stringify } from 'yaml';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { type ExpectedFinding, expectVerdict } from '../../support/expected-finding.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';

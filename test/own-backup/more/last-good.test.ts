@@ -6,7 +6,6 @@ import { DrillRun } from '../../support/drill-run.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { dumpOfFullShop, ROLES } from '../support/full-shop.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
 
 const undo = new AsyncDisposableStack();

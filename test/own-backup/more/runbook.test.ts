@@ -10,7 +10,6 @@ import type { BackupDrillInput } from '../../../src/project/drill-file/definitio
 import { sha256 } from '../../../src/support/sha256.ts';
 import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { expectVerdict } from '../../support/expected-finding.ts';
 import { findingOf } from '../../support/findings.ts';
 import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';

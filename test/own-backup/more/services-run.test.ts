@@ -9,7 +9,6 @@ import { DrillRun } from '../../support/drill-run.ts';
 import { MAIN, ROOT } from '../../support/program.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../support/shop.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { needs } from '../../support/needs.ts';
 import { expectVerdict } from '../../support/expected-finding.ts';
 import { found } from '../../../src/pipeline/verify/application/services/wording.ts';

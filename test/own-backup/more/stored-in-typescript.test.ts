@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../support/drills.ts';

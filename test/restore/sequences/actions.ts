@@ -1,5 +1,5 @@
 // What an owner may do with a machine, and what has to hold after each action.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { commandsAfter, type NewMachine } from '../support/machines.ts';
 import { sql } from '../support/shop.ts';

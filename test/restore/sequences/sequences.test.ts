@@ -1,6 +1,6 @@
 // Random sequences of restores, failures and actions of the owner, on a real engine with each image store.
 // `SEQUENCES=30` runs that many on each store, `SEED=n` repeats a run, and `IMAGE_STORE=containerd` selects one store.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { CHOSEN_STORE, Hoster, IMAGE_STORES, type NewMachine } from '../support/machines.ts';

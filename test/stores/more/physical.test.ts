@@ -1,4 +1,5 @@
 // Databases without a dump: pgBackRest, Barman and mariadb-backup have their files, and what changed since.
+import { globSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -6,7 +7,6 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { mariadbImage } from '../../../src/lab/image/recipes.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
-import { globSync } from '../../../src/support/backports/glob.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { makeBackups, WITH_TOOLS } from '../support/production.ts';

@@ -1,4 +1,5 @@
 // A newer restic than Debian's has other words for a pack that was cut off.
+import { globSync } from 'node:fs';
 import { stat, truncate } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -6,7 +7,6 @@ import { randomBytes } from 'node:crypto';
 import { expect, test, vi } from 'vitest';
 import { openStore } from '../../../src/sources/open.ts';
 import { pickItem } from '../../../src/sources/pick.ts';
-import { globSync } from '../../../src/support/backports/glob.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { folderOf } from '../../support/conda-forge.ts';
 

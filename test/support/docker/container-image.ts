@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
+import { install } from '../../stores/support/servers.ts';
 import { ROOT } from '../program.ts';
 import { type DockerHost, USER } from './docker-host.ts';
 
@@ -29,13 +30,21 @@ export function optionOfPage(purpose: string): string {
 export const inContainer = (args: string, options = ''): string =>
   commandOfPage('swarm-drill run').replace(/swarm-drill run .*$/, () => `${options} swarm-drill ${args}`);
 
-/** Debian without further packages. It trusts the authorities that were added to this machine, which a mirror of npm may need. */
+/** Debian with Node.js and npm. It trusts the authorities that were added to this machine, which a mirror of npm may need. */
 function baseRecipe(): ImageRecipe {
   const paths = readdirSync(CERTIFICATES)
     .filter((name) => name.endsWith('.crt'))
     .map((name) => join(CERTIFICATES, name));
   const files = Object.fromEntries(paths.map((path) => [path.slice(1), readFileSync(path, 'utf8')]));
-  return { role: 'bare', registry: 'debian:trixie-slim', debian: { packages: [], files } };
+  const after = [
+    install(['node', 'nodejs=26']),
+    'for name in node npm npx; do ln -s /opt/node/bin/$name "$1/usr/local/bin"; done',
+  ];
+  return {
+    role: 'nodejs',
+    registry: 'node:26-trixie-slim',
+    debian: { packages: ['ca-certificates'], files, after },
+  };
 }
 
 /** Copies the work tree to the engine's machine, and builds the image there. Also creates the directories that the page names. */

@@ -10,7 +10,6 @@ import { debianImage } from '../../../src/lab/image/debian.ts';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
 import { minutes } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const RECIPE: ImageRecipe = {
   role: 'guest',
@@ -62,7 +61,7 @@ export async function bootGuest(): Promise<Guest> {
   });
   const address = `unix://${join(cwd, 'docker.sock')}`;
   const hasBooted = async () => {
-    if (machine.exitCode !== null) return { giveUp: await readFile(log, 'utf8') };
+    if (machine.nodeChildProcess.exitCode !== null) return { giveUp: await readFile(log, 'utf8') };
     const reason = await unreachableReason(connect(address));
     return reason === undefined ? { done: true } : { notYet: reason };
   };

@@ -1,10 +1,8 @@
-// The module hooks of tests and benchmarks. Before Node.js 22.15 they run in a thread of their own, where the next hook returns a promise.
+// The module hooks of tests and benchmarks. Node.js strips their types itself.
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-
-/** @typedef {{ readonly url: string }} Resolved */
 
 const ROOT = new URL('../../../', import.meta.url).href;
 const SOURCES = `${ROOT}src/`;
@@ -23,44 +21,22 @@ export function initialize(url) {
 
 /**
  * A test that imports a source gets the module that the program runs.
- * @param {string} specifier
- * @param {object} context
- * @param {(specifier: string, context: object) => Resolved | Promise<Resolved>} next
+ * @type {import('node:module').ResolveHookSync}
  */
-export function resolve(specifier, context, next) {
+export const resolve = (specifier, context, next) => {
   const [library, entry = 'index'] = /^swarm-drill(?:\/(workload|vitest))?$/.exec(specifier) ?? [];
   const found = next(library ? `${dist}${entry}.js` : specifier, context);
-  return found instanceof Promise ? found.then(inDist) : inDist(found);
-}
-
-/** @param {Resolved} found */
-const inDist = (found) =>
-  found.url.startsWith(SOURCES)
+  return found.url.startsWith(SOURCES)
     ? { url: dist + found.url.slice(SOURCES.length).replace(/\.ts\b/, '.js') }
     : found;
+};
 
-/**
- * @param {string} url
- * @param {object} context
- * @param {(url: string, context: object) => unknown} next
- */
-export function load(url, context, next) {
-  const file = url.startsWith('file:') ? fileURLToPath(url) : '';
-  if (!file.endsWith('.ts')) return next(url, context);
+/** @type {import('node:module').LoadHookSync} */
+export const load = (url, context, next) => {
   const isOfDrills = ['drills/', 'fixtures/'].some((folder) => url.startsWith(ROOT + folder));
-  const source = cached(file, isOfDrills ? importAsDrill : compile);
-  return { format: 'module', source, shortCircuit: true };
-}
-
-/** @param {string} file */
-const compile = (file) =>
-  esbuild().transformSync(readFileSync(file), {
-    loader: 'ts',
-    target: 'node20',
-    sourcefile: file,
-    sourcemap: 'inline',
-    tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
-  }).code;
+  if (!isOfDrills || !fileURLToPath(url).endsWith('.ts')) return next(url, context);
+  return { format: 'module', source: cached(fileURLToPath(url), importAsDrill), shortCircuit: true };
+};
 
 /** Evidence knows a check by its compiled text, so the controls must get the built-in ones from the loader of drills. @param {string} file */
 function importAsDrill(file) {

@@ -1,5 +1,5 @@
 // The hash of a check changes with the rule that judges, and with nothing else.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,7 +9,6 @@ import { runCheck } from '../../../src/drill/run-check.ts';
 import { CHECK_RULES, DATABASE_RULES, NAMED_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { CHECKS } from '../../../src/pipeline/verify/checks/table.ts';
-import { globSync } from '../../../src/support/backports/backports.ts';
 import { ROOT } from '../../support/program.ts';
 
 const check: Check = {

@@ -1,10 +1,9 @@
 // A check is the same one in the ledger, however a version has worded it, and whether or not that version knew kinds.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findLess, listFailed, listPassed } from '../../../src/records/evidence/format/as-strict.ts';
 import { identifyCheck, nameInLedger } from '../../../src/formats/released-words.ts';
 import { parseJournal, selectEvents } from '../../../src/drill/journal-reader.ts';
-import { globSync } from '../../../src/support/backports/backports.ts';
 import { openReleasedProject } from '../../support/released.ts';
 
 const OLD = { name: 'db/wiki: has all that the backups before had', doesNotProve: 'x' };

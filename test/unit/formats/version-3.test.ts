@@ -1,5 +1,5 @@
 // The sentences here were signed by releases up to 0.4.0. Never change one.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
@@ -9,7 +9,6 @@ import type { CheckResult } from '../../../src/model/check.ts';
 import { buildReport } from '../../../src/pipeline/report/build.ts';
 import { buildRun } from '../../../src/pipeline/report/run.ts';
 import { toJson } from '../../../src/pipeline/report/write.ts';
-import { globSync } from '../../../src/support/backports/backports.ts';
 import { openReleasedProject } from '../../support/released.ts';
 import { storedSample, storedSampleWith } from '../../support/report/stored.ts';
 

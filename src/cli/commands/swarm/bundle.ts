@@ -24,7 +24,7 @@ export const bundleCommand = new Command('bundle')
       await replaceAtomically(file, (temporary) => writeFile(temporary, text, { mode: 0o755 }));
       const copy = commandLine(['scp', relative(process.cwd(), file)]);
       console.log(
-        `wrote ${file}: it needs Node.js 20.9 or newer, and nothing else\nto copy it to a manager: ${copy} root@manager-1:/usr/local/sbin/swarm-drill`,
+        `wrote ${file}: it needs Node.js 26 or newer, and nothing else\nto copy it to a manager: ${copy} root@manager-1:/usr/local/sbin/swarm-drill`,
       );
     },
   );

@@ -1,5 +1,4 @@
 // Turns SHOW GRANTS into items: each grant as it is, and what the users that services name may do with each object of one database.
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import type { Reading } from '../../common/reading.ts';
 import { unescapePrinted } from '../../common/row-source.ts';
 import { QUOTED_NAME, unquoteName } from '../sql.ts';
@@ -118,6 +117,6 @@ function parseGrant(line: string): Grant[] {
 /** A grant for a database has a pattern, as in LIKE. */
 const toPattern = (like: string): RegExp =>
   new RegExp(
-    `^${like.replaceAll(/\\?./gs, (one) => ({ '%': '.*', _: '.' })[one] ?? escapeRegExp(one.slice(-1)))}$`,
+    `^${like.replaceAll(/\\?./gs, (one) => ({ '%': '.*', _: '.' })[one] ?? RegExp.escape(one.slice(-1)))}$`,
     's',
   );

@@ -1,5 +1,4 @@
 // SQL for a digest of each row of a table, as `RowDigests` takes it.
-import { groupBy } from '../../../support/backports/backports.ts';
 import { OWN_ROW } from '../../common/reading.ts';
 import { DIGITS } from '../../common/row-digests.ts';
 import { unescapePrinted } from '../../common/row-source.ts';
@@ -19,7 +18,7 @@ export async function selectRows(
 ): Promise<Map<string, string>> {
   const lines = await query(`SELECT table_name, column_name, column_key FROM information_schema.columns
     WHERE table_schema = ${quoteText(database)} AND extra NOT LIKE '%VIRTUAL%' AND coalesce(generation_expression, '') NOT LIKE 'ROW %' ORDER BY ordinal_position`);
-  const tables = groupBy(
+  const tables = Map.groupBy(
     lines.map((line) => line.split('\t').map(unescapePrinted) as [...Column]),
     ([table]) => table,
   );

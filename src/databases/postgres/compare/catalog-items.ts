@@ -1,6 +1,5 @@
 // Turns the rows of Postgres' catalogs into definitions with the words of SQL: one item for `view recent`, whichever catalogs describe it.
 import type { ItemAspect } from '../../../model/item.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { Reading } from '../../common/reading.ts';
 import type { CatalogRow, Fields } from './catalog-rows.ts';
 import { addGrants } from './grant-items.ts';
@@ -51,7 +50,7 @@ export const shortName = (name: string): string => name.replace(/^public\./, '')
 /** @param users the accounts that services name */
 export function addCatalog(reading: Reading, rows: readonly CatalogRow[], users: readonly string[]): void {
   const names = new Names(rows);
-  for (const [name, parts] of groupBy(rows, (row) => names.of(row))) {
+  for (const [name, parts] of Map.groupBy(rows, (row) => names.of(row))) {
     const [first] = parts as [CatalogRow];
     const partOf = [...new Set(parts.flatMap((row) => names.wholesOf(row)))];
     // A role's settings are part of what its application runs with. So are those of the database, which have no role.
@@ -87,7 +86,7 @@ function presenceOf(catalog: string, fields: Fields): ItemAspect {
 
 /** Rows without a unique name, such as the triggers of foreign keys, become a list in each field. */
 function merge(parts: readonly Fields[]): Fields {
-  const byField = groupBy(parts.flatMap(Object.entries), ([field]) => field);
+  const byField = Map.groupBy(parts.flatMap(Object.entries), ([field]) => field);
   return Object.fromEntries(
     [...byField].map(([field, all]) => {
       const values = [...new Set(all.map(([, value]) => JSON.stringify(value)))].sort();

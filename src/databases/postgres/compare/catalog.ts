@@ -1,7 +1,6 @@
 // Everything that a database's system catalogs know about the objects of its users, as plain values. The statement is generated from the
 // catalogs themselves: everything is compared that not-compared.ts does not list, in every version of Postgres.
 import type { Objects } from '../../../lab/swarm/inventory.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { DatabaseObjects } from '../../common/contents.ts';
 import { NAME_TYPES, type Catalog } from './catalog-columns.ts';
 import { FIRST_USER_OBJECT } from '../../../support/sql.ts';
@@ -43,7 +42,7 @@ const OWN_SCHEMAS = /^(pg_(toast|temp(?:_\d+)?|toast_temp_\d+)\b|information_sch
 
 /** Rows without a name that is unique, such as the triggers of foreign keys, are compared as a list. */
 function objectsIn(rows: readonly CatalogRow[], part: 'definition' | 'access'): Objects {
-  const byName = groupBy(
+  const byName = Map.groupBy(
     rows.filter((row) => Object.keys(row[part]).length > 0),
     ({ catalog, key }) => [catalog, ...key.filter((one) => one !== null)].join(' '),
   );

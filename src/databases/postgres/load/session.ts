@@ -4,7 +4,6 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { runDumpClient } from '../dump-client.ts';
 import { connectionTo, failureOf, type PostgresServer } from '../server.ts';
-import { withResolvers } from '../../../support/backports/backports.ts';
 import type { Problems } from './problems.ts';
 import type { DumpScript } from './script.ts';
 
@@ -33,10 +32,10 @@ export async function runScript(
   const [before, after, end] = [randomUUID(), randomUUID(), randomUUID()];
   let failedBefore = 0;
   let hasEnded = false;
-  let answer = withResolvers<boolean>();
+  let answer = Promise.withResolvers<boolean>();
 
   async function* accepts(copy: Buffer): AsyncGenerator<Buffer, boolean> {
-    answer = withResolvers();
+    answer = Promise.withResolvers();
     yield Buffer.concat([Buffer.from(`\\echo ${before}\n`), copy, Buffer.from(`\\.\n\\echo ${after}\n`)]);
     return answer.promise;
   }

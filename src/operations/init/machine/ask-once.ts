@@ -1,5 +1,4 @@
 // Asks once for the whole machine what several projects have in common.
-import { groupBy } from '../../../support/backports/backports.ts';
 import { count } from '../../../support/count.ts';
 import type { Answers, Ask, Question, Topic } from '../choices.ts';
 
@@ -16,7 +15,7 @@ export interface SharedQuestion {
 
 /** Returns the topics that have more than one question, in the order of their first. */
 export const findShared = (open: readonly OpenQuestion[]): SharedQuestion[] =>
-  [...groupBy(open, ({ question }) => question.topic?.key).values()].flatMap((cases) => {
+  [...Map.groupBy(open, ({ question }) => question.topic?.key).values()].flatMap((cases) => {
     const topic = cases[0]?.question.topic;
     return topic && cases.length > 1 ? { topic, cases } : [];
   });

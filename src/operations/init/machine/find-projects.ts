@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import type { StoreSource } from '../../../sources/kinds.ts';
 import type { RecoveryPoint } from '../../../sources/store.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import {
   type ComposeFile,
   findComposeFiles,
@@ -34,7 +33,7 @@ export async function findProjects(source: StoreSource, open: FindOptions['open'
     const found: FoundProject[] = [];
     for (const { host, files, lists } of machines) {
       const own = machines.length > 1 && host !== undefined ? { ...one, host } : one;
-      const envFiles = groupBy([...files.keys()].filter(isEnvFile), (path) => posix.dirname(path));
+      const envFiles = Map.groupBy([...files.keys()].filter(isEnvFile), (path) => posix.dirname(path));
       const composeFiles = await findComposeFiles([...files.values()]);
       found.push(
         ...projectsOf({ source: own, points, last, files, lists, host: undefined, envFiles, composeFiles }),
@@ -55,11 +54,11 @@ export async function findProjects(source: StoreSource, open: FindOptions['open'
 
 /** Where snapshots of one night have the same host and paths, returns a tag of each that the others lack. */
 function findTellingTags(points: readonly RecoveryPoint[]): string[] {
-  const uses = groupBy(
+  const uses = Map.groupBy(
     points.flatMap(({ tags = [] }) => tags),
     (tag) => tag,
   );
-  const alike = groupBy(lastNight(points).night, ({ host, series }) => `${host}\n${series}`);
+  const alike = Map.groupBy(lastNight(points).night, ({ host, series }) => `${host}\n${series}`);
   const telling = [...alike.values()].flatMap((same) => {
     const sets = [...new Set(same.map(({ tags = [] }) => JSON.stringify(tags.toSorted())))].map(
       (one) => JSON.parse(one) as string[],

@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoreSource } from '../../../sources/kinds.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { usage } from '../../../support/errors.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 import { readClaims, readDrillsIn } from '../../../project/drill-file/claims.ts';
@@ -97,7 +96,7 @@ async function planDrills(
 ): Promise<Planned[]> {
   const planned: Planned[] = [];
   const uses = new Map<string, number>();
-  for (const [machine, own] of groupBy(projects, (one) => one.machine)) {
+  for (const [machine, own] of Map.groupBy(projects, (one) => one.machine)) {
     const groups = groupByServers(own);
     const shares = await divideBackup(machine, groups);
     for (const whole of groups) {

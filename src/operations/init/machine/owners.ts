@@ -1,7 +1,6 @@
 // Divides the files of a machine's backup among its projects. `init` looks at no others: the only dump that it sees may be a neighbour's.
 import { posix } from 'node:path';
 import { ownDatabaseOf } from '../../../databases/recognise.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { hostPathOf } from '../../../pipeline/locate/search/archive.ts';
 import { findData } from '../../../project/mounts/data.ts';
@@ -29,8 +28,8 @@ interface Mark<T> {
 export function ownerFinder<T extends Owner>(owners: readonly T[]): (path: string) => T[] {
   const [only] = owners;
   if (only && owners.length === 1) return () => [only];
-  const places = groupBy(owners.flatMap(placesOf), ({ parts }) => parts.at(-1));
-  const names = groupBy(owners.flatMap(namesOf), ({ parts }) => parts.at(-1));
+  const places = Map.groupBy(owners.flatMap(placesOf), ({ parts }) => parts.at(-1));
+  const names = Map.groupBy(owners.flatMap(namesOf), ({ parts }) => parts.at(-1));
   return (path) => {
     // A backup may have the machine's paths below a directory of its own.
     const byPlace = bestIn(path.split('/'), places, (mark, end) => end + mark.bonus);

@@ -1,7 +1,6 @@
 // Reads the small files that `init` will open for many projects in one run of the backup tool, which is slow to start.
 import { posix } from 'node:path';
 import { readFiles } from '../../../sources/read-files.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { Stored } from '../../../pipeline/locate/search/tars.ts';
 import type { FoundProject } from './find-projects.ts';
 
@@ -17,7 +16,7 @@ export const canReadAhead = ({ point, file }: Stored): boolean =>
 export async function readAhead(files: readonly Stored[]): Promise<void> {
   let bytes = 0;
   const kept = files.slice(0, MOST_FILES).filter(({ file }) => (bytes += file.bytes) <= KEPT.all);
-  for (const [point, own] of groupBy(kept, (one) => one.point))
+  for (const [point, own] of Map.groupBy(kept, (one) => one.point))
     await readFiles(
       point,
       own.map(({ file }) => file),

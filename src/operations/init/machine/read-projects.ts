@@ -1,7 +1,6 @@
 // Reads all projects of a backup, and sets aside those that get no drill: broken files, templates, and copies of another project.
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { hintOf, reasonOf } from '../../../support/errors.ts';
 import { keyOfProject } from '../../../project/drill-file/without-drill.ts';
 import type { FindOptions } from '../../../pipeline/locate/find-stored.ts';
@@ -66,7 +65,7 @@ const VERSION = /(?<=\/compose\/\d+\/)v\d+\//;
 function findCopies(all: readonly ReadProject[]): Map<ReadProject, ReadProject> {
   const keyOf = ({ machine, stack, text, pattern }: ReadProject): string =>
     JSON.stringify([machine.source, stack.name, VERSION.test(pattern) ? pattern.replace(VERSION, '') : text]);
-  const copies = [...groupBy(all, keyOf).values()].flatMap((same) => {
+  const copies = [...Map.groupBy(all, keyOf).values()].flatMap((same) => {
     const [original, ...others] = same.toSorted(
       (a, b) =>
         Number(hasOwnData(b)) - Number(hasOwnData(a)) || a.unset - b.unset || b.changedAt - a.changedAt,

@@ -1,7 +1,6 @@
 // Groups the projects that share a database server: they are restored together, so they are drilled together.
 import { isDeepStrictEqual } from 'node:util';
 import { databaseOf, familyOf, runsSql } from '../../../databases/recognise.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { findConnections } from '../../../project/compose/connections.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { type Elsewhere, findElsewhere } from '../elsewhere.ts';
@@ -39,10 +38,10 @@ export function groupByServers(projects: readonly ReadProject[]): Group[] {
     leaders.has(one) ? leaderOf(leaders.get(one) as ReadProject) : one;
   for (const { client, owner } of links)
     if (leaderOf(client) !== leaderOf(owner)) leaders.set(leaderOf(client), leaderOf(owner));
-  return [...groupBy(projects, leaderOf).values()].map((members) => {
+  return [...Map.groupBy(projects, leaderOf).values()].map((members) => {
     const own = links.filter(({ client }) => members.includes(client));
     const isOwner = (one: ReadProject): number => Number(own.some(({ owner }) => owner === one));
-    const byServer = [...groupBy(own, ({ server }) => server.fullName)];
+    const byServer = [...Map.groupBy(own, ({ server }) => server.fullName)];
     return {
       projects: members.toSorted((a, b) => isOwner(b) - isOwner(a)),
       databases: new Map(

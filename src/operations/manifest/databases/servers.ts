@@ -11,7 +11,6 @@ import {
 } from '../../../databases/recognise.ts';
 import type { Engine } from '../../../lab/engine/engine.ts';
 import { orAborted } from '../../../support/abort.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { monotonic, utcNow } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
@@ -30,7 +29,10 @@ export async function recordServers(
 ): Promise<ServerRecord[]> {
   const records: ServerRecord[] = [];
   // One server at a time, to limit the load on production.
-  for (const replicas of groupBy(containers, ({ project, service }) => `${project}/${service}`).values()) {
+  for (const replicas of Map.groupBy(
+    containers,
+    ({ project, service }) => `${project}/${service}`,
+  ).values()) {
     const container = (replicas.find(isRunning) ?? replicas[0]) as LiveContainer;
     const { project, service } = container;
     const database = databaseOf(

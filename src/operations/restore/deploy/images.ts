@@ -9,7 +9,6 @@ import type { PlannedImage } from '../plan/images.ts';
 import { type Job, stackOf } from '../plan/job.ts';
 import { compose } from './users-docker.ts';
 import type { MachinePlan } from '../plan/plan.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 
 /** @returns the names of the images of waiting services that the machine still lacks */
 export async function bringImages(job: Job, { machine, images }: MachinePlan): Promise<string[]> {
@@ -37,7 +36,7 @@ async function bring(job: Job, machine: Machine, images: readonly PlannedImage[]
   const { engine } = machine;
   const get = (wanted: readonly PlannedImage[], work: () => Promise<void>): Promise<void> =>
     step(`get ${wanted.map(({ name }) => name.local).join(', ')} for ${machine.name}`, work);
-  const archives = groupBy(
+  const archives = Map.groupBy(
     images.filter((one) => one.from === 'archive'),
     ({ path }) => path,
   );

@@ -5,7 +5,6 @@ import { currentContext, DEFAULT_ENGINE, isEmbedded, namedEngine } from '../../.
 import { openEndpoint } from '../../../lab/engine/endpoint.ts';
 import type { Engine } from '../../../lab/engine/engine.ts';
 import { howToReach } from '../../../lab/engine/reach.ts';
-import { parseUrl } from '../../../support/backports/backports.ts';
 import { seconds } from '../../../support/clock.ts';
 import { labFailure, reasonOf, usage } from '../../../support/errors.ts';
 import { commandLine } from '../../../support/program/shell.ts';
@@ -61,7 +60,7 @@ export async function openMachine(named: string | undefined, subject: string): P
       });
     });
   knowNames([info.Name]);
-  const variable = parseUrl(address) ? 'DOCKER_HOST' : 'DOCKER_CONTEXT';
+  const variable = URL.parse(address) ? 'DOCKER_HOST' : 'DOCKER_CONTEXT';
   const isUsual = named === undefined && address === DEFAULT_ENGINE;
   return {
     name: info.Name,

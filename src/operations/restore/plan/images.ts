@@ -8,7 +8,6 @@ import { findInArchive } from '../../../lab/named/find.ts';
 import { type ImageName, parseImageName } from '../../../lab/named/name.ts';
 import { referenceOf } from '../../../lab/named/sources.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { DrillError } from '../../../support/errors.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Job } from './job.ts';
@@ -67,7 +66,7 @@ export async function forecastImages(
 }
 
 const listImages = (services: readonly ServiceFacts[]): Pick<PlannedImage, 'name' | 'service'>[] =>
-  [...groupBy(services, ({ image }) => image).values()].map((same) => {
+  [...Map.groupBy(services, ({ image }) => image).values()].map((same) => {
     const service = (same.find(({ inProject }) => inProject?.built) ?? same[0]) as ServiceFacts;
     return { name: parseImageName(service.image, service.inProject?.platform), service };
   });

@@ -10,7 +10,6 @@ import { isFromBackup, type StoredKind } from '../../../project/drill-file/targe
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { findKept } from '../../../project/mounts/kept.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { PROJECT_LABEL } from '../../../lab/swarm/service/containers.ts';
 import { STACK_LABEL } from '../../../lab/swarm/service/service-spec.ts';
 import { isSelected, type Job, stackOf } from './job.ts';
@@ -53,7 +52,7 @@ export function listPlaces(job: Job, volumes: readonly VolumeInspection[] = []):
     ...servicesOf(job).flatMap((one) => usedBy(one, job)),
     ...unselected.flatMap((one) => sourcesOf(one, job).map((source) => ({ source, services: one.services }))),
   ];
-  const places = [...groupBy(uses, ({ source }) => source)].flatMap(
+  const places = [...Map.groupBy(uses, ({ source }) => source)].flatMap(
     ([source, same]) =>
       placeOf(
         source,

@@ -2,7 +2,6 @@
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { readListeners } from '../../../pipeline/deploy/listening.ts';
 import { formatRoughly } from '../../../support/size.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { type Disk, ENGINE_DISK } from '../machine/look.ts';
 import { runScript } from '../machine/run-script.ts';
 import type { Job } from './job.ts';
@@ -35,7 +34,7 @@ export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap
         `Make more space available on that disk. ${adviseRemoval(seen, copied)}`,
       ),
     ];
-  return [...groupBy(open, ({ source }) => disks.get(source)?.device).values()].map((same, _, all) => {
+  return [...Map.groupBy(open, ({ source }) => disks.get(source)?.device).values()].map((same, _, all) => {
     const [first] = same as [SeenPlace];
     const stored = found.stored.filter(({ target }) =>
       same.some(({ entries }) => entries.includes(target.name)),

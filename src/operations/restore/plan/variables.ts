@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { hereOf, type StackFacts } from '../../../project/compose/facts.ts';
 import { readDotenv } from '../../../project/compose/project/dotenv.ts';
 import { readVariablesFile } from '../../../project/compose/variables-file.ts';
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { secretsIn } from '../../../support/redaction/passwords.ts';
 import type { Job } from './job.ts';
 import { note, type Row, stop } from './row.ts';
@@ -67,7 +66,7 @@ async function findUsed({ env }: Job, stack: StackFacts): Promise<string[]> {
     services.map(({ environment }) => environment),
   ]);
   const isUsed = (name: string, value: string): boolean =>
-    new RegExp(`\\$\\{?${escapeRegExp(name)}\\b`).test(written) ||
+    new RegExp(`\\$\\{?${RegExp.escape(name)}\\b`).test(written) ||
     // The value may be passed through by name, or be used in a file that only Compose finds.
     resolved.includes(value === '' ? `"${name}"` : JSON.stringify(value).slice(1, -1)) ||
     (project !== undefined && name.startsWith('COMPOSE_'));

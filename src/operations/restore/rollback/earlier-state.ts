@@ -1,5 +1,4 @@
 // The state of a machine before an attempt. For each target and service, the first attempt that has touched it since then knows that state.
-import { groupBy } from '../../../support/backports/backports.ts';
 import { type Attempt, type Cleared, plainTarget, type Stopped } from '../machine/record.ts';
 
 export interface EarlierState {
@@ -26,7 +25,7 @@ export function stateBefore(
     );
   const containers = firstTo('stopped');
   // Replicas would all get the volume of one of them.
-  const single = [...groupBy(firstTo('replaced'), ({ service }) => service).values()]
+  const single = [...Map.groupBy(firstTo('replaced'), ({ service }) => service).values()]
     .flatMap((same) => (isProject && same.length === 1 ? same : []))
     .filter(({ service }) => containers.some((one) => one.service === service));
   const all = [
@@ -35,7 +34,7 @@ export function stateBefore(
   ];
   return {
     // A later attempt may have moved a directory that contains the target of an earlier one.
-    targets: [...groupBy(all, ({ source }) => source).values()]
+    targets: [...Map.groupBy(all, ({ source }) => source).values()]
       .flatMap((same) => same.slice(0, 1))
       .toReversed(),
     containers,

@@ -2,7 +2,6 @@
 import type { AccountedBackup, AccountedItem } from '../../../model/accounting.ts';
 import type { StoreSource } from '../../../sources/kinds.ts';
 import type { RecoveryPoint } from '../../../sources/store.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { reasonOf } from '../../../support/errors.ts';
 import { harmless } from '../../../support/redaction/sentence.ts';
 import {
@@ -47,7 +46,7 @@ export async function accountForBackups(
     .filter(({ source, reason }) => source && !('archives' in source && reason !== undefined))
     .map(seenFromDirectory);
   const claims = [...inside, ...outside].filter(({ source }) => source?.fetch === undefined);
-  const byLocation = groupBy(claims, ({ source }) => locationOf(source as StoreSource, base));
+  const byLocation = Map.groupBy(claims, ({ source }) => locationOf(source as StoreSource, base));
   if (also && byLocation.size === 0) return accountForStore(also, excuses, names, base);
   const backups: AccountedBackup[] = [];
   for (const own of byLocation.values())
@@ -96,7 +95,7 @@ function newestOfEachJob(points: readonly RecoveryPoint[], claims: readonly Clai
     hosts.length === 0 ||
     hosts.includes(undefined) ||
     hosts.includes(host.toLowerCase());
-  const jobs = groupBy(lastNight(points.filter(isWanted)).night, ({ host, series, tags }) =>
+  const jobs = Map.groupBy(lastNight(points.filter(isWanted)).night, ({ host, series, tags }) =>
     JSON.stringify([host, series, hasTags(claims) && tags]),
   );
   return [...jobs.values()].flatMap(([newest]) => newest ?? []);

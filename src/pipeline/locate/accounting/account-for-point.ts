@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import type { AccountedBackup, AccountedItem } from '../../../model/accounting.ts';
 import { isNamedAsManifest } from '../../../sources/manifest-name.ts';
 import type { RecoveryPoint, StoredFile } from '../../../sources/store.ts';
-import { groupBy, iterate } from '../../../support/backports/backports.ts';
 import { count } from '../../../support/count.ts';
 import { isCalledZip, isTar, withoutEncryption } from '../../../support/file-extensions.ts';
 import { noteNames } from '../../../support/redaction/file-name.ts';
@@ -40,7 +39,7 @@ export async function accountForPoint(
   drillNames: ReadonlySet<string>,
 ): Promise<Omit<AccountedBackup, 'name'>> {
   const composeFiles = await findComposeFiles(
-    iterate(await point.listAll('/'))
+    Iterator.from(await point.listAll('/'))
       .filter(mayDescribeProject)
       .map((file) => ({ point, file }))
       .toArray(),
@@ -131,7 +130,7 @@ function toItems(tallies: readonly Tally[], restoredDumps: readonly StoredFile[]
     ({ kind, bytes, reason, project }) =>
       kind !== 'files' || bytes >= FEWEST_LOOSE || (reason ?? project) !== undefined,
   );
-  return [...groupBy(worthListing, ({ kind }) => kind).values()]
+  return [...Map.groupBy(worthListing, ({ kind }) => kind).values()]
     .flatMap((all) => newestOfEach(all.map((one) => ({ ...one, path: shownPathOf(one) }))))
     .filter(
       ({ kind, pattern, changedAt }) =>

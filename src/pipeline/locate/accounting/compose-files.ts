@@ -1,10 +1,8 @@
 // Finds the compose files of a backup by their contents, and tells projects from the parts and variants of a project.
 import { posix } from 'node:path';
 import { readFiles } from '../../../sources/read-files.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { parseLiterally } from '../../../support/env-file/plain-dialects.ts';
 import { reasonOf } from '../../../support/errors.ts';
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { decodeText } from '../../../support/read-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
 import { writtenReferences } from '../backed-up/references.ts';
@@ -54,7 +52,7 @@ export async function findComposeFiles(listed: readonly Stored[]): Promise<Compo
   const all = listed.filter(({ file }) => mayDescribeProject(file));
   const directories = new Map(
     newestOfEach(
-      [...groupBy(all, ({ file }) => posix.dirname(file.path))].map(([path, [first]]) => ({
+      [...Map.groupBy(all, ({ file }) => posix.dirname(file.path))].map(([path, [first]]) => ({
         path,
         changedAt: first?.file.changedAt ?? 0,
       })),
@@ -68,7 +66,7 @@ export async function findComposeFiles(listed: readonly Stored[]): Promise<Compo
     if (!read) return [];
     return { ...read, path, pattern, bytes, changedAt, dataPaths: dataPathsOf(read.content, path, contents) };
   });
-  const byDirectory = groupBy(found, ({ path }) => posix.dirname(path));
+  const byDirectory = Map.groupBy(found, ({ path }) => posix.dirname(path));
   return found
     .map((one) => withRelatives(one, byDirectory.get(posix.dirname(one.path)) ?? [], contents))
     .sort((a, b) => a.pattern.localeCompare(b.pattern));
@@ -96,7 +94,7 @@ async function readWithinLimits(files: readonly Stored[]): Promise<Contents> {
         ),
       );
     else wanted.push(one);
-  for (const [point, own] of groupBy(wanted, (one) => one.point)) {
+  for (const [point, own] of Map.groupBy(wanted, (one) => one.point)) {
     const read = await readFiles(
       point,
       own.map(({ file }) => file),
@@ -211,7 +209,10 @@ export function partsFinder(all: readonly ComposeFile[]): (file: ComposeFile) =>
   const byPath = new Map(all.map((one) => [one.path, one]));
   const named = (reference: string): ComposeFile[] => {
     if (!reference.includes('*')) return [byPath.get(reference) ?? []].flat();
-    const source = reference.split(/\*+/).map(escapeRegExp).join('.*');
+    const source = reference
+      .split(/\*+/)
+      .map((text) => RegExp.escape(text))
+      .join('.*');
     return all.filter(({ path }) => new RegExp(`^${source}$`).test(path));
   };
   return (file) => {

@@ -6,7 +6,6 @@ import { openInside, splitAtTar } from '../../../sources/archives/inside.ts';
 import { partsOf } from '../../../sources/find.ts';
 import { datePoints, newestOfSeries } from '../../../sources/match.ts';
 import type { RecoveryPoint, StoredFile } from '../../../sources/store.ts';
-import { groupBy, iterate } from '../../../support/backports/backports.ts';
 import type { StoredTarget } from '../find-stored.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import type { NeededFile } from './needed-files.ts';
@@ -53,7 +52,7 @@ export async function* findCandidates(
   for (const area of areas) {
     const { point, tar } = area;
     const above = [...new Set(area.paths.flatMap(foldersAbove))];
-    const beside = iterate(await point.list(above))
+    const beside = Iterator.from(await point.list(above))
       .filter(({ type }) => type === 'directory')
       .map(({ path }) => path)
       .toArray()
@@ -85,14 +84,14 @@ const foldersAbove = (path: string): string[] =>
 /** In the order of the paths. */
 async function listFiles(point: RecoveryPoint, paths: readonly string[]): Promise<StoredFile[]> {
   const wanted = [...new Set(paths)].filter((path) => path.startsWith('/'));
-  const listed = new Map(iterate(await point.list(wanted)).map((one) => [one.path, one] as const));
+  const listed = new Map(Iterator.from(await point.list(wanted)).map((one) => [one.path, one] as const));
   return wanted.flatMap((path) => listed.get(path) ?? []).filter(({ type }) => type === 'file');
 }
 
 /** Returns where to look. Archives of other jobs are left out: all of each would have to be read. */
 export async function findAreas(stored: readonly StoredTarget[]): Promise<Area[]> {
   const areas: Area[] = [];
-  for (const [store, entries] of groupBy(stored, (one) => one.store)) {
+  for (const [store, entries] of Map.groupBy(stored, (one) => one.store)) {
     const { points } = datePoints(await store.points(), new Date());
     const pathsIn = ({ name }: RecoveryPoint): string[] =>
       entries.flatMap(({ item }) => (item.pointName === name ? item.path : []));
@@ -103,7 +102,7 @@ export async function findAreas(stored: readonly StoredTarget[]): Promise<Area[]
     for (const point of [...restored, ...others]) {
       const paths = pathsIn(point);
       areas.push({ point, tar: '', paths: [...paths, ...(point.paths ?? []), '/'] });
-      const inTars = groupBy(
+      const inTars = Map.groupBy(
         paths.flatMap((path) => splitAtTar(path) ?? []),
         ({ tar }) => tar,
       );

@@ -1,9 +1,8 @@
 // Copies that the project itself shows: a file in git, and one that a job of `ci init` writes from a secret.
+import { globSync } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { globSync } from '../../../support/backports/backports.ts';
 import { pathInShell } from '../../../support/program/shell.ts';
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { findRepository, readClone, readCommitted } from '../../../project/mounts/clone.ts';
 import type { NeededFile } from './needed-files.ts';
 
@@ -26,7 +25,7 @@ export async function findCiSecret({ path }: NeededFile, base: string): Promise<
   for (const folder of folders) if (dirname(folder) !== folder) folders.push(dirname(folder));
   const words: string[] = [];
   for (const cwd of folders) {
-    words.push(escapeRegExp(pathInShell(relative(cwd, path))));
+    words.push(RegExp.escape(pathInShell(relative(cwd, path))));
     const writes = new RegExp(
       `^[^#\\n]*\\b(SWARM_DRILL_FILE_\\w+).*[ >](?:${words.join('|')})(?![^\\s'";])`,
       'm',

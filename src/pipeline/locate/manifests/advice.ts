@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import type { ManifestAdvice } from '../../../model/production.ts';
 import { startOf } from '../../../sources/find.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import type { RestoredItem } from './areas.ts';
 import { DOCUMENTED } from './list-files.ts';
@@ -46,7 +45,9 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
     return undefined;
   const isIncluded = point.paths
     ? point.paths.some((path) => `${directory}/`.startsWith(posix.join(path, '/')))
-    : iterate(await point.list([directory])).some(({ path, isImplied }) => path === directory && !isImplied);
+    : Iterator.from(await point.list([directory])).some(
+        ({ path, isImplied }) => path === directory && !isImplied,
+      );
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),

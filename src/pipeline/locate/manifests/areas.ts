@@ -5,7 +5,6 @@ import { startOf } from '../../../sources/find.ts';
 import { datePoints, newestOfSeries } from '../../../sources/match.ts';
 import { machinesOf } from '../../../sources/machines.ts';
 import type { Location, Store, StoredItem } from '../../../sources/store.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { HOUR } from '../../../support/dates-in-names.ts';
 import type { Area } from './list-files.ts';
 import type { StoreSource } from '../../../sources/kinds.ts';
@@ -52,7 +51,7 @@ function areasOf(item: StoredItem, location: Location | undefined = item.locatio
 }
 
 const merge = (areas: readonly Area[]): Area[] =>
-  [...groupBy(areas, ({ point }) => point.id).values()].map((same) =>
+  [...Map.groupBy(areas, ({ point }) => point.id).values()].map((same) =>
     same.reduce((all, one) => ({
       ...all,
       restored: [...all.restored, ...one.restored],

@@ -1,6 +1,5 @@
 // Decides which manifests describe this backup, and which are damaged, stale or absent.
 import type { Manifest } from '../../verify/production/manifest/format.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { MAX_GAP } from './areas.ts';
 import type { ReadFile } from './read-files.ts';
 import { found } from './wording.ts';
@@ -41,7 +40,7 @@ export function judgeManifests(
   const isLater = ({ manifest, writtenAt }: ReadFile): boolean =>
     (manifest ? Date.parse(manifest.startedAt) : writtenAt) > until + LATER_RUN;
   const complete = files.flatMap(({ manifest, ...file }) => (manifest ? { ...file, manifest } : []));
-  const byNode = groupBy(complete, ({ manifest }) => manifest.node);
+  const byNode = Map.groupBy(complete, ({ manifest }) => manifest.node);
   const best = [...byNode.values()].flatMap(
     (own) => own.find((one) => !isStale(one) && !isLater(one)) ?? own.slice(0, 1),
   );

@@ -6,7 +6,6 @@ import { findIn, partsOf, pathOf } from '../../../sources/find.ts';
 import { isNamedAsManifest } from '../../../sources/manifest-name.ts';
 import { newestIn } from '../../../sources/match.ts';
 import type { Location, RecoveryPoint, StoredFile } from '../../../sources/store.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import { HOUR, readNames } from '../../../support/dates-in-names.ts';
 
 /** A recovery point, or a tar in one, from which the drill restores something. */
@@ -69,9 +68,9 @@ async function listNear({ point, restored }: Area, near: ReadonlySet<string>): P
       batches.map((batch) => point.list(batch).catch(skipForbidden)),
     );
     for (const { path, below = [] } of known)
-      lists.push(iterate(below).filter((one) => posix.dirname(one.path) === path));
+      lists.push(Iterator.from(below).filter((one) => posix.dirname(one.path) === path));
     return lists.flatMap((files) =>
-      iterate(files)
+      Iterator.from(files)
         .filter(({ path }) => JOB_OUTPUT.test(posix.basename(path)))
         .toArray(),
     );

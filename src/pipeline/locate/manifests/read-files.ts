@@ -6,7 +6,6 @@ import type { Finding } from '../../../model/finding.ts';
 import { decideAge, says } from '../../../sources/age.ts';
 import { DATE_IN_NAME, FILE_TIME } from '../../../sources/wording.ts';
 import { decrypt } from '../../../sources/archives/decrypt.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { HOUR, readNames } from '../../../support/dates-in-names.ts';
 import { DrillError, finding, hintOf, reasonOf } from '../../../support/errors.ts';
 import type { Candidate } from './list-files.ts';
@@ -36,7 +35,7 @@ export async function readClosest(candidates: readonly Candidate[], time: number
     const evidence = [...says(DATE_IN_NAME, names[index]?.date), ...says(FILE_TIME, new Date(changedAt))];
     return { ...one, writtenAt: Number(decideAge(evidence, new Date())?.at ?? changedAt) };
   });
-  const series = groupBy(dated, ({ point }, index) => `${point.id}\n${names[index]?.series}`);
+  const series = Map.groupBy(dated, ({ point }, index) => `${point.id}\n${names[index]?.series}`);
   const chosen = [...series.values()].flatMap((files) => {
     const closest = Math.min(...files.map(distance));
     return files.filter((one) => distance(one) < closest + SAME_RUN);

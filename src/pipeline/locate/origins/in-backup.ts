@@ -6,7 +6,6 @@ import type { KeptPlace } from '../../../project/mounts/kept.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { findPlace, theOnly } from '../search/folders.ts';
 import { listNight } from '../search/look-into.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { PlaceWithoutEntry } from './sort.ts';
 import { isFromBackup, type Target } from '../../../project/drill-file/targets.ts';
 import type { FindOptions } from '../find-stored.ts';
@@ -61,7 +60,7 @@ export async function findInBackup(
 ): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   for (const source of places.length > 0 ? sources : [])
-    for (const [stack, own] of groupBy(places, (place) => place.stack)) {
+    for (const [stack, own] of Map.groupBy(places, (place) => place.stack)) {
       // What is wrong with a store is said where the drill restores from it.
       const night = await listNight(await open(source), stack).catch(() => undefined);
       for (const { name, place } of night ? own : []) {

@@ -4,7 +4,6 @@
 // 3. What services can only read comes with the project, and so does a single file that is as git has it.
 // Of the project, the lab gets what a fresh clone has. What git lacks needs an entry of its own.
 import { join, relative } from 'node:path';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { oneNamed } from '../../../project/compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { isAbout } from '../../../project/drill-file/is-about.ts';
@@ -98,7 +97,7 @@ async function sortKept(context: SortContext) {
   const along: string[] = [];
   const elsewhere: string[] = [];
   const kept = findKept(stack);
-  const byName = groupBy(targets, ({ name }) => name);
+  const byName = Map.groupBy(targets, ({ name }) => name);
   // A folder comes before what is in it, which needs no entry of its own.
   for (const place of kept.toSorted((a, b) => a.name.length - b.name.length)) {
     const { name, kind } = place;

@@ -1,7 +1,6 @@
 // What a backup has that may be the answer to a question of `init`, with size and date.
 import { posix } from 'node:path';
 import type { StoredFile } from '../../../sources/store.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { readPaths } from './dated-paths.ts';
 import { count } from '../../../support/count.ts';
 
@@ -60,7 +59,7 @@ export function newestOfEach<T extends Pick<Sized, 'path' | 'changedAt'>>(
       at: names[index]?.date?.at ?? one.changedAt,
     }))
     .sort((a, b) => b.at - a.at);
-  return [...groupBy(dated, ({ pattern }) => pattern)].flatMap(([pattern, [newest]]) =>
+  return [...Map.groupBy(dated, ({ pattern }) => pattern)].flatMap(([pattern, [newest]]) =>
     newest ? { ...newest.one, pattern } : [],
   );
 }

@@ -1,6 +1,5 @@
 // Paths of a backup with `*` in place of what changes from night to night: tomorrow's has another date.
 import { type DatedName, HOUR, readNames } from '../../../support/dates-in-names.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 
 const MONTH =
   '(?:0?[1-9]|1[0-2]|jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)';
@@ -20,7 +19,7 @@ const COUNTER = /(?<=[^\d./]\.)\d{1,3}(?=\/|$|\.[a-z])/i;
 
 /** These marks may mean something else, such as `sun`. They mark copies where paths differ in nothing else. @returns the paths with `*` */
 function starRotated(paths: readonly string[], mark: RegExp): string[] {
-  const alike = groupBy(new Set(paths), (path) => path.replace(mark, '*'));
+  const alike = Map.groupBy(new Set(paths), (path) => path.replace(mark, '*'));
   return paths.map((path) => {
     const pattern = path.replace(mark, '*');
     return (alike.get(pattern)?.length ?? 0) > 1 ? pattern : path;
@@ -44,7 +43,7 @@ function starPerNight(names: readonly DatedName[]): DatedName[] {
     );
   };
   const merged = new Set(
-    [...groupBy(names, patternOf)].flatMap(([pattern, all]) => (isPerNight(all) ? pattern : [])),
+    [...Map.groupBy(names, patternOf)].flatMap(([pattern, all]) => (isPerNight(all) ? pattern : [])),
   );
   return names.map((one) => (merged.has(patternOf(one)) ? { ...one, series: patternOf(one) } : one));
 }

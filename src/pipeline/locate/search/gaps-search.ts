@@ -13,7 +13,6 @@ import { isWithin } from '../../../project/mounts/project.ts';
 import { isTar } from '../../../support/file-extensions.ts';
 import { openInside } from '../../../sources/archives/inside.ts';
 import type { StoredFile, StoredItem } from '../../../sources/store.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import { once } from '../../../support/once.ts';
 import { sampleFiles, sampleStore } from './gaps-sample.ts';
 
@@ -95,10 +94,12 @@ const soughtNames = (stack: StackFacts): string[] =>
   ].flatMap((path) => posix.basename(path) || []);
 
 async function hasFiles(files: Files, path: string): Promise<boolean> {
-  if (iterate(files.values()).some(({ file }) => file.type === 'file' && isWithin(file.path, path)))
+  if (Iterator.from(files.values()).some(({ file }) => file.type === 'file' && isWithin(file.path, path)))
     return true;
   // The sample may lack all files of this directory.
-  return iterate((await files.get(path)?.point.listAll(path)) ?? []).some(({ type }) => type === 'file');
+  return Iterator.from((await files.get(path)?.point.listAll(path)) ?? []).some(
+    ({ type }) => type === 'file',
+  );
 }
 
 const sampledTars = (files: Files, names: readonly string[]): Tar[] =>

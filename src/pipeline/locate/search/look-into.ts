@@ -12,7 +12,6 @@ import { noBackupIn } from '../../../sources/unreadable.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { databaseOfKind, dataStoreOf } from '../../../databases/recognise.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import { pickBackup } from './pick-backup.ts';
 import { type Files, findFolder, findPlace, type FoundFolder, theOnly } from './folders.ts';
 import { findRecordedServices } from './recorded-services.ts';
@@ -141,7 +140,7 @@ export async function lookInto(
     return folders;
   };
   const inNewest = (path: string): string => {
-    const [pattern = '', folder = ''] = iterate(newest).find(([one]) => isWithin(path, one)) ?? [];
+    const [pattern = '', folder = ''] = Iterator.from(newest).find(([one]) => isWithin(path, one)) ?? [];
     return folder + path.slice(pattern.length);
   };
   // Each walks through all files, and `init` proposes anew after each answer.

@@ -4,7 +4,6 @@ import { type ArchivesSource, namesFiles } from '../../../sources/archives/archi
 import { LOCATION, type ResticSource } from '../../../sources/restic/restic.ts';
 import type { StoreSource } from '../../../sources/kinds.ts';
 import type { RecoveryPoint, StoredFile } from '../../../sources/store.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import { readPaths } from './dated-paths.ts';
 import { bareNameOf, filesIn, type Stored, type Tar } from './tars.ts';
 import { yamlLine } from '../../../support/yaml.ts';
@@ -55,7 +54,7 @@ function snapshotsOf(source: ResticSource, listed: readonly ListedArchive[]): Ow
     if (tag === undefined || point.paths?.length !== 1 || !point.paths[0]?.endsWith('/data')) return [];
     const path = `/${tag}`;
     const list = async (): Promise<Stored[]> => {
-      const inside = iterate(files).filter((file) => file.path.startsWith('/data/'));
+      const inside = Iterator.from(files).filter((file) => file.path.startsWith('/data/'));
       return filesIn(
         point,
         inside.map((file) => ({ ...file, path: file.path.slice('/data'.length) })),

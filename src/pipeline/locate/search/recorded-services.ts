@@ -1,7 +1,6 @@
 // Finds out for `init` which services production's manifest records: their drills need no fixed minimums.
 import { isNamedAsManifest } from '../../../sources/manifest-name.ts';
 import type { RecoveryPoint } from '../../../sources/store.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import type { ServiceRecord } from '../../verify/production/manifest/format.ts';
 import { judgeManifests } from '../manifests/judge.ts';
 import { readClosest } from '../manifests/read-files.ts';
@@ -28,7 +27,7 @@ export async function findRecordedServices(
 }
 
 async function readServices(files: Iterable<Stored>, last: RecoveryPoint): Promise<ServiceRecord[]> {
-  const named = iterate(files)
+  const named = Iterator.from(files)
     .filter(({ file }) => file.type === 'file' && isNamedAsManifest(file.path))
     .toArray();
   // A plain directory has no time of its own.

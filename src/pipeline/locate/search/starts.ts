@@ -1,6 +1,5 @@
 // Reads the first bytes of files that may be backups of a data store: platforms give them any ending.
 import { openPlain } from '../../../databases/common/dump-format.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { isCalledCompressed } from '../../../support/file-extensions.ts';
 import { isNamedAsDump, seriesOf } from './stored-dumps.ts';
 import type { Stored } from './tars.ts';
@@ -15,7 +14,7 @@ export async function readStarts(files: Iterable<Stored>): Promise<ReadonlyMap<s
     )
     .sort((a, b) => b.file.changedAt - a.file.changedAt);
   const patterns = seriesOf(found.map(({ file }) => file.path));
-  const newest = [...groupBy(found, (_, index) => patterns[index]).values()].flatMap(
+  const newest = [...Map.groupBy(found, (_, index) => patterns[index]).values()].flatMap(
     ([first]) => first ?? [],
   );
   const read = async ({ point, file }: Stored): Promise<string> => {

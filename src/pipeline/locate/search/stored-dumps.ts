@@ -5,7 +5,6 @@ import { Outline } from '../../../databases/common/outline.ts';
 import { familyOf, namedDatabaseOf, ownDatabaseOf } from '../../../databases/recognise.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { isCalledCompressed, isTar, withoutCompression } from '../../../support/file-extensions.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { isOfCalendar, readPaths } from './dated-paths.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
@@ -64,7 +63,7 @@ export async function findDumps(
     .filter(({ file }) => isNamedAsDump(file.path) || mayBeDump(file.path, stack))
     .toSorted((a, b) => b.file.changedAt - a.file.changedAt || (a.file.path < b.file.path ? 1 : -1));
   const patterns = seriesOf(found.map(({ file }) => file.path));
-  const series = groupBy(found, (_, index) => patterns[index] ?? '');
+  const series = Map.groupBy(found, (_, index) => patterns[index] ?? '');
   // Those that are certain and of this stack first: a repository may have the dumps of many.
   const rank = ([pattern, [newest]]: readonly [string, readonly Stored[]]): number =>
     Number(pattern.includes(stack)) + 2 * Number(newest !== undefined && isNamedAsDump(newest.file.path));
@@ -158,7 +157,7 @@ export function dumpsToOffer({ database }: ServiceFacts, dumps: readonly StoredD
   const own = dumps
     .filter(({ isRoles, family }) => !isRoles && database && [undefined, familyOf(database)].includes(family))
     .sort((a, b) => b.changedAt - a.changedAt);
-  const numbered = [...groupBy(own, ({ pattern }) => pattern.replaceAll(/(?<![a-z\d])\d+/gi, '*'))];
+  const numbered = [...Map.groupBy(own, ({ pattern }) => pattern.replaceAll(/(?<![a-z\d])\d+/gi, '*'))];
   return [
     ...numbered.flatMap(([pattern, [newest, other]]) => (newest && other ? { ...newest, pattern } : [])),
     ...own,

@@ -1,6 +1,5 @@
 // Which directories and archives of a backup have one dump for each table. `init` proposes each as one dump.
 import { posix } from 'node:path';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { partsOf } from '../../../sources/find.ts';
 import { covers } from '../newer-sibling.ts';
 import {
@@ -42,7 +41,7 @@ export function findTableDirectories<Dump extends OutlinedDump>(
       hasOnlyDumps(directory)
     );
   };
-  return new Map([...groupBy(dumps, ({ path }) => posix.dirname(path))].filter(isOneDatabase));
+  return new Map([...Map.groupBy(dumps, ({ path }) => posix.dirname(path))].filter(isOneDatabase));
 }
 
 /** Returns the dumps with one in the place of those of each such directory. */

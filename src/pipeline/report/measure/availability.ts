@@ -3,7 +3,6 @@ import type { JournalEvent } from '../../../drill/events.ts';
 import { type EventOf, findSurviving, selectEvents } from '../../../drill/journal-reader.ts';
 import type { Availability } from '../schema.ts';
 import { roundToThousandths } from '../../../support/clock.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 
 type Attempt = EventOf<'attempt'>;
 
@@ -69,7 +68,7 @@ function findGaps(attempts: readonly Attempt[]): Gap[] {
 /** Counts the failed attempts by reason, most frequent first. Reasons that differ only in the id of a container are one. */
 function countErrors(attempts: readonly Attempt[]): Availability['errors'] {
   const reasons = attempts.flatMap(({ error }) => error?.replaceAll(/\b[0-9a-f]{64}\b/g, '…') ?? []);
-  return [...groupBy(reasons, (reason) => reason)]
+  return [...Map.groupBy(reasons, (reason) => reason)]
     .map(([reason, { length: count }]) => ({ reason, count }))
     .sort((a, b) => b.count - a.count);
 }

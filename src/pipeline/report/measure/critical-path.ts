@@ -1,6 +1,5 @@
 // The critical path of a recovery: the chain of steps that determined its length, found by going back from its end.
 import type { Step } from '../schema.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 
 /** A period in which the recovery waited for `step`; `within` names the steps around it, outermost first. */
 interface Segment {
@@ -48,7 +47,7 @@ export const endTime = (step: Step): number => step.offset + step.seconds;
 
 /** Adds up the segments of each step, longest first. */
 export const sumByStep = (segments: readonly Segment[]) =>
-  [...groupBy(segments, ({ step }) => step)]
+  [...Map.groupBy(segments, ({ step }) => step)]
     .map(([step, own]) => ({
       step,
       within: own[0]?.within ?? [],

@@ -3,7 +3,6 @@ import { pointToJobOutput } from '../../../model/job-output.ts';
 import { NOTHING_RESTORED } from '../../../model/nothing-restored.ts';
 import { type CheckResult, isOfKind, kindOf } from '../../../model/check.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { MOST_MISSING_FILES } from '../../../support/redaction/in-full.ts';
 import { isUnresolved } from '../check-status.ts';
 import { isPartialLoss, restoredNothing } from '../job-failure.ts';
@@ -110,7 +109,7 @@ export function listRemedies(report: Report): Remedy[] {
   const ordered = failed.toSorted(
     (a, b) => Number(adviceIfConsequence(a) !== undefined) - Number(adviceIfConsequence(b) !== undefined),
   );
-  return [...groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
+  return [...Map.groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
     ([advice, checks]) => ({
       advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
         ? `${advice} ${afterLoss}`
@@ -186,7 +185,7 @@ const OF_MANIFEST =
 
 export const listDoubtRemedies = (report: Report): Remedy[] =>
   [
-    ...groupBy(
+    ...Map.groupBy(
       report.checks.filter((check) => listDoubts(check).length > 0),
       (check) => adviseOnFailedUpgrade(check, report) ?? adviseOnDoubt(check),
     ),

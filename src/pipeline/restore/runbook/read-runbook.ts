@@ -3,7 +3,6 @@ import { usage } from '../../../support/errors.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { type Block, findBlocks } from './read-page.ts';
 import { BECOMES_ROOT, hasPrompt, isCommand, typedIn } from './read-session.ts';
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { quoteNames } from '../../../support/quote-names.ts';
 
 export interface Runbook {
@@ -183,6 +182,6 @@ function fillIn(name: string, script: string, values: Readonly<Record<string, st
       );
   }
   if (placeholders.length === 0) return script;
-  const any = new RegExp(placeholders.map(escapeRegExp).join('|'), 'g');
+  const any = new RegExp(placeholders.map((text) => RegExp.escape(text)).join('|'), 'g');
   return script.replaceAll(any, (found) => values[found] ?? found);
 }

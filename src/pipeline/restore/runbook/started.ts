@@ -3,7 +3,6 @@ import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import type { ObjectFacts, Position, StackFacts } from '../../../project/compose/facts.ts';
 import { describeServices } from '../../../project/compose/service.ts';
 import type { Stacks } from '../../deploy/session.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { listServices, type Started } from './running-services.ts';
 
 /** @param position of the runbook: no compose file is known */
@@ -11,7 +10,7 @@ export async function readStarted(
   swarm: Pick<Swarm, 'manager' | 'nodes'>,
   position: Position,
 ): Promise<StackFacts[]> {
-  const byStack = groupBy(await listServices(swarm), ({ stack }) => stack);
+  const byStack = Map.groupBy(await listServices(swarm), ({ stack }) => stack);
   return [...byStack].map(([stack, started]) => describeStack(stack, started, position));
 }
 

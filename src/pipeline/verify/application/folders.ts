@@ -1,6 +1,5 @@
 // Which volumes and folders have restored files of the application.
 import { posix } from 'node:path';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { asWritten } from '../../../project/compose/names.ts';
 import { databaseOf, embeddedDatabaseAt, isDataDirectory } from '../../../databases/recognise.ts';
 import { readLives } from '../../deploy/lives.ts';
@@ -57,7 +56,7 @@ const isDatabaseAlone = (path: string): boolean =>
 /** Returns those that the services mount: nobody knows which of them a runbook has filled. */
 export async function findMountedFolders(session: Session, copiedAt: Date): Promise<FoundFolders> {
   const mounts = await listMounts(session);
-  const folders = [...groupBy(mounts, ({ source }) => source)].map(async ([source, users]) => {
+  const folders = [...Map.groupBy(mounts, ({ source }) => source)].map(async ([source, users]) => {
     const [{ node, service, target }] = users as [Mount];
     if (source.startsWith('/') && (isOfHost(source) || !(await isDirectory(node, source)))) return [];
     const isAnonymous = /^[\da-f]{64}$/.test(source);
@@ -92,7 +91,7 @@ export async function listMounts(session: Session): Promise<Mount[]> {
 
 /** A server fills its files with zeros before it needs them, and says itself whether it can use them. */
 function withoutServers(folders: readonly Omit<Folder, 'except'>[], mounts: readonly Mount[]): FoundFolders {
-  const ofServers = [...groupBy(mounts, ({ source }) => source)]
+  const ofServers = [...Map.groupBy(mounts, ({ source }) => source)]
     .filter(
       ([, users]) =>
         users.some(({ service, target }) => isDataDirectory(service, target)) ||

@@ -4,7 +4,6 @@ import type { CheckResult } from '../../../model/check.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { RestoredStacks } from './restored.ts';
 
 interface Thing {
@@ -28,7 +27,7 @@ export function coverageOfStack(
       return { name, about: all.filter((one) => about.includes(one.name) || about.includes(one.fullName)) };
     });
   // What several stacks share is one thing.
-  return [...groupBy(thingsOf(session, targets), ({ object }) => object)].map(([object, same]) => {
+  return [...Map.groupBy(thingsOf(session, targets), ({ object }) => object)].map(([object, same]) => {
     const names = new Set(same.flatMap((one) => one.names));
     const checkedBy = checks
       .filter(({ about }) => about.some(({ fullName }) => names.has(fullName)))

@@ -6,7 +6,6 @@ import { patientLimit } from '../../../drill/rto.ts';
 import type { Check, Observation } from '../../../model/check.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../model/observation.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { monotonic, type Seconds } from '../../../support/clock.ts';
 import { whenServerIsUp } from '../application/when-server-is-up.ts';
 import { readLives } from '../../deploy/lives.ts';
@@ -107,7 +106,7 @@ function findGaps(all: readonly CheckedTable[]): { readonly finding: Finding; re
   const open = all.flatMap(({ problem, ...table }) =>
     problem?.is === 'unchecked' ? { ...table, problem } : [],
   );
-  return [...groupBy(open, ({ problem }) => JSON.stringify(problem)).values()].flatMap((some) => {
+  return [...Map.groupBy(open, ({ problem }) => JSON.stringify(problem)).values()].flatMap((some) => {
     const [first] = some;
     if (!first) return [];
     const names = some.flatMap(({ name, isSystem }) => (isSystem ? [] : name));

@@ -14,7 +14,6 @@ import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { asWritten } from '../../../project/compose/names.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { listOfService } from '../../../lab/swarm/service/containers.ts';
 import { readPast } from '../application/findings.ts';
 import { awaitStarted } from './application.ts';
@@ -63,7 +62,7 @@ export function filesCanBeUsed(restored: RestoredStacks, context: CheckContext):
         const all = await Promise.all(services.map((one) => listUses(session, one, { withWorkers: !isJob })));
         const uses = all.flat().filter(isRestored);
         if (uses.length === 0) return notChecked(found('file-access-no-service-started'));
-        const places = [...groupBy(uses, ({ source }) => source)].filter(([, own]) => canBeDenied(own));
+        const places = [...Map.groupBy(uses, ({ source }) => source)].filter(([, own]) => canBeDenied(own));
         if (places.length === 0) return notChecked(found('file-access-services-are-root'));
         const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
         const judged = seen.filter((one) => one !== undefined);

@@ -6,7 +6,6 @@ import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Manifest } from '../production/manifest/format.ts';
 import type { Check, Observation } from '../../../model/check.ts';
 import { observed, unproven } from '../../../model/observation.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { once } from '../../../support/once.ts';
 import { asWallTime } from '../application/application.ts';
 import { type Judged, type Past, readPast } from '../application/findings.ts';
@@ -83,7 +82,7 @@ export function matchesProduction(restored: RestoredStacks, context: CheckContex
         ? unproven(problems, { detail: joinProblems(problems) })
         : observe('manifest', (past) => judgeManifests(manifests, restored, forRunner(past), context)),
   };
-  const ofMounts = [...groupBy(mounts, ({ name }) => name)].map(([name, copies]): Check => ({
+  const ofMounts = [...Map.groupBy(mounts, ({ name }) => name)].map(([name, copies]): Check => ({
     ...COMMON,
     subject: copies.flatMap(ownEntryOf)[0] ?? name,
     name: nameOfMountCheck(name),

@@ -3,7 +3,6 @@ import { isKnownSidecar } from '../../../project/compose/roles.ts';
 import { DUMPS } from '../../../databases/all.ts';
 import { isCountable, namedDatabaseOf } from '../../../databases/recognise.ts';
 import type { Manifest, ServerRecord } from './manifest/format.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { oneNamed } from '../../../project/compose/by-name.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { nameOf } from '../../../project/compose/names.ts';
@@ -22,7 +21,7 @@ export async function pairDatabases(
   restored: RestoredDatabases,
 ): Promise<DatabasePair[]> {
   const projects = matchProjects(manifests, restored.asked.stacks);
-  const byService = groupBy(
+  const byService = Map.groupBy(
     manifests.flatMap(({ servers }) => servers),
     ({ project, service }) => `${project}/${service}`,
   );

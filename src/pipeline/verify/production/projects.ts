@@ -1,6 +1,5 @@
 // Finds this drill's projects among those of production.
 import type { Manifest, ServiceRecord } from './manifest/format.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 
 /**
@@ -11,7 +10,7 @@ export function matchProjects(
   manifests: readonly Pick<Manifest, 'services'>[],
   stacks: readonly StackFacts[],
 ): ReadonlyMap<string, StackFacts> {
-  const projects = groupBy(
+  const projects = Map.groupBy(
     manifests.flatMap(({ services }) => services),
     ({ project }) => project,
   );

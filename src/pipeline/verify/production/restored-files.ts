@@ -5,8 +5,8 @@ import type { Volume } from '../../../lab/containers/volume.ts';
 import { NEWEST_FILE } from '../../../sources/wording.ts';
 import { FileList } from '../../../sources/file-list.ts';
 import type { StoredEntry, StoredFile, StoredItem } from '../../../sources/store.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 import { isCalledZip } from '../../../support/file-extensions.ts';
+import { reiterable } from '../../../support/reiterable.ts';
 import { isFetched } from '../../locate/check-store.ts';
 import { listFiles } from '../application/list-files.ts';
 import type { FilesTarget } from '../../../project/drill-file/targets.ts';
@@ -104,10 +104,12 @@ async function listStored({
 
 function rebase(files: Iterable<RestoredFile>, from: string, to: string): Iterable<RestoredFile> {
   if (from === to) return files;
-  return iterate(files)
-    .map(([path, ...rest]): RestoredFile => [posix.join(from, path), ...rest])
-    .filter(([path]) => isWithin(path, to))
-    .map(([path, ...rest]): RestoredFile => [path.slice(to.length + 1), ...rest]);
+  return reiterable(() =>
+    Iterator.from(files)
+      .map(([path, ...rest]): RestoredFile => [posix.join(from, path), ...rest])
+      .filter(([path]) => isWithin(path, to))
+      .map(([path, ...rest]): RestoredFile => [path.slice(to.length + 1), ...rest]),
+  );
 }
 
 /** What a runbook, the project or an image has put there. Its owners are not compared: the lab's copies and the services change them. */
@@ -127,5 +129,5 @@ async function listVolume(
     if (changedAt === undefined && !isByRunbook && !isBindMount) return;
     files.push({ ...file, changedAt: isByRunbook ? (changedAt ?? 0) : 0, uid: 0, gid: 0, mode: 0 });
   });
-  return iterate(files).map((file) => toRestored(file, false));
+  return reiterable(() => Iterator.from(files).map((file) => toRestored(file, false)));
 }

@@ -4,7 +4,6 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { Accepted } from '../../../model/contents.ts';
 import { besideDrill } from '../../../support/beside-drill.ts';
-import { escapeRegExp } from '../../../support/escape-reg-exp.ts';
 import { parseFile } from '../../../support/parse-file.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { DEFAULT_REPORTS, programFrom } from '../../../support/project.ts';
@@ -35,7 +34,13 @@ export async function writeAccepted(drillFile: string, changes: readonly Accepte
 
 /** `*` stands for any text. */
 export const matchesPattern = (pattern: string, name: string): boolean =>
-  new RegExp(`^${pattern.split('*').map(escapeRegExp).join('.*')}$`, 's').test(name);
+  new RegExp(
+    `^${pattern
+      .split('*')
+      .map((text) => RegExp.escape(text))
+      .join('.*')}$`,
+    's',
+  ).test(name);
 
 /** Returns the command that accepts what a drill has found. @param reports the directory of all runs */
 export function acceptCommand(drill: string, thing: string, reports = DEFAULT_REPORTS): string {

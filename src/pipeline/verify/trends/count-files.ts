@@ -1,6 +1,5 @@
 // Counts the files of a volume: by folder, owner and permissions.
 import type { Contents, Counted, Numbers } from '../../../model/contents.ts';
-import { iterate } from '../../../support/backports/backports.ts';
 
 /** One in a volume, or in the listing of a backup. */
 export interface CountedFile {
@@ -131,8 +130,7 @@ function forEachPair(
     if (isOlder) visit(file, other);
     else visit(other, file);
   };
-  const added = iterate(before).map((file) => add(file, true));
-  const older = added[Symbol.iterator]();
+  const older = Iterator.from(before).map((file) => add(file, true));
   for (const file of now) {
     add(file, false);
     older.next();

@@ -17,7 +17,6 @@ import { appendEntry, tryAppend } from '../ledger/append.ts';
 import { requireSignedEntries } from '../ledger/signed-head.ts';
 import { readShownReport, readUnchangedRun, type SealedRun } from '../sealed-run.ts';
 import { describeOutsideTime } from '../time-stamp.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { type AttestRequest, requireAllowed, requireRetest, warnOfPast } from './requirements.ts';
 
 /**
@@ -109,7 +108,7 @@ function renderPages(
     approver: newest('approver'),
     reviewer: newest('reviewer'),
     // For each finding, its newest exception and the run that closes it.
-    exceptions: [...groupBy(about, ({ finding }) => finding).values()].flatMap((all) => {
+    exceptions: [...Map.groupBy(about, ({ finding }) => finding).values()].flatMap((all) => {
       const closing = all.findLast(({ role }) => role === 'closed-by');
       const exception = all.findLast(({ role }) => role === 'exception') ?? closing;
       const retest = closing?.retest;

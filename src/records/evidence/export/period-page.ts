@@ -3,7 +3,6 @@ import { describeProgress } from '../../../drill/describe-part.ts';
 import { buildTrend } from '../../nights/overview/page/trend.ts';
 import { resultsByDrill, type RunState } from '../../history/past-run.ts';
 import { summarize } from '../../history/percentile.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
 import {
   formatLongDate,
@@ -112,7 +111,7 @@ function listInconclusive(runs: readonly PeriodRun[]) {
       )
       .map(({ drill, reason }) => ({ directory, text: `${drill}: ${reason}` })),
   );
-  return [...groupBy(all, ({ text }) => text)].map(([text, own]) => ({
+  return [...Map.groupBy(all, ({ text }) => text)].map(([text, own]) => ({
     text,
     runs: abbreviate(
       own.map(({ directory }) => directory),

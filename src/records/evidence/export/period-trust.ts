@@ -1,6 +1,5 @@
 // Whether an auditor can believe the page of a period: who signed its runs, what the page has checked, and what only `verify` can.
 import { pluralize } from '../../../pipeline/report/view/format.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { describeOutsideTime } from '../time-stamp.ts';
 import type { PeriodEvidence } from './period.ts';
 
@@ -8,7 +7,7 @@ export function buildTrust({ runs, damaged, to }: PeriodEvidence) {
   const ended = runs.flatMap(({ end, view, startedAt }) =>
     end ? { key: end.key, view, day: startedAt.slice(0, 10) } : [],
   );
-  const keys = [...groupBy(ended, ({ key }) => key)].map(([key, own]) => ({
+  const keys = [...Map.groupBy(ended, ({ key }) => key)].map(([key, own]) => ({
     id: key,
     name: own.findLast(({ view }) => view?.predicate.people.operator)?.view?.predicate.people.operator?.name,
     runs: own.length,

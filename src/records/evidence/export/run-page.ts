@@ -7,7 +7,6 @@ import { WORST_FIRST } from '../../../pipeline/report/failures.ts';
 import { renderPage } from '../../../pipeline/report/html.ts';
 import { capitalize, formatMoment, pluralize } from '../../../pipeline/report/view/format.ts';
 import { VERDICT_SIGNS } from '../../../pipeline/report/view/verdict-view.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { describeOutcome } from '../format/findings.ts';
 import { shortId } from '../format/keys.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
@@ -40,7 +39,7 @@ function buildPage(view: RunView) {
   const sorted = listStated(view).sort(
     (a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict),
   );
-  const byDrill = groupBy(exceptions, ({ drill }) => drill);
+  const byDrill = Map.groupBy(exceptions, ({ drill }) => drill);
   const findings = sorted.flatMap(({ drill }) => {
     const [first, ...others] = byDrill.get(drill) ?? [];
     return first ? { drill, finding: shorten(first.finding, 180), others: others.length } : [];

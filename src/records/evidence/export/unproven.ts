@@ -1,7 +1,6 @@
 // The checks that proved nothing, for both auditor's pages. This list is never truncated.
 import { statusOf } from '../../../pipeline/report/check-status.ts';
 import { capitalize, pluralize } from '../../../pipeline/report/view/format.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { abbreviate } from './lists.ts';
 import type { RunView } from './view.ts';
 
@@ -36,7 +35,7 @@ export function listUnproven(
     ),
   );
   // Over several runs, each drill has its own line: a shared one would not say which drill lacked the check in which run.
-  const groups = groupBy(all, ({ drill, check, status, reason }) =>
+  const groups = Map.groupBy(all, ({ drill, check, status, reason }) =>
     JSON.stringify([namesRuns && drill, check, status, reason]),
   );
   return [...groups.values()].flatMap((same) => {

@@ -1,6 +1,5 @@
 // What has to be known with a result: the run was sealed late, less was asked than in the run before, the clock went back, or its files were
 // removed too early.
-import { groupBy } from '../../../support/backports/backports.ts';
 import { isShownAs } from '../../../drill/shown-text.ts';
 import { findLess, listGone } from './as-strict.ts';
 import { nameOfRule, parseDuration } from './duration.ts';
@@ -56,7 +55,7 @@ export function listCircumstances(
         ),
       ),
   ];
-  const byRun = [...groupBy(all, ({ directory }) => directory)];
+  const byRun = [...Map.groupBy(all, ({ directory }) => directory)];
   return new Map(
     byRun.map(([directory, own]) => [directory, own.map(({ drill, text }) => ({ drill, text }))]),
   );

@@ -1,6 +1,5 @@
 // The removal of a run's files has its own signature. The signed head of the ledger is not enough: the next run signs whatever was added by then.
 import { NOTHING_STARTED } from '../../../formats/released-words.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { type Bundle, signPayload, verifySignature } from './bundle.ts';
 import { parseDuration } from './duration.ts';
 import { canonicalJson } from './json.ts';
@@ -41,7 +40,7 @@ export function listRemovals(entries: readonly LedgerEntry[]) {
   const removals = entries.filter((entry) => entry.event === 'removed');
   const starts = new Map(entries.flatMap((entry) => (entry.event === 'start' ? [[entry.run, entry]] : [])));
   const ends = new Map(entries.filter(isEnd).map((end) => [end.run, end]));
-  return [...groupBy(removals, ({ run }) => run)].flatMap(([run, own]) => {
+  return [...Map.groupBy(removals, ({ run }) => run)].flatMap(([run, own]) => {
     // Later entries only add a signature.
     const [first] = own;
     if (!first || (!ends.has(run) && isWithdrawal(first))) return [];

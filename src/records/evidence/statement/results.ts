@@ -3,7 +3,6 @@ import type { Report, Run } from '../../../pipeline/report/schema.ts';
 import type { Exclusion } from '../format/facts.ts';
 import type { Fault, TestResult } from '../format/predicate.ts';
 import type { Subject } from '../format/statement.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { isOfKind } from '../../../model/check.ts';
 import { findCaught } from './faults.ts';
 import { listNegativeTests } from './negative-tests.ts';
@@ -94,7 +93,7 @@ export function buildScope(run: Run, stated: readonly Exclusion[]) {
     coverage.map(({ excluded: leftOut, ...row }) => ({ drill, leftOut, ...row })),
   );
   // What at least one drill had, or could not count, and no drill compared.
-  const uncovered = [...groupBy(objects, ({ object }) => object)].filter(
+  const uncovered = [...Map.groupBy(objects, ({ object }) => object)].filter(
     ([, of]) => of.every(({ checkedBy }) => checkedBy.length === 0) && of.some(({ count }) => count !== 0),
   );
   return {

@@ -4,7 +4,6 @@ import { failedIn } from '../format/closings.ts';
 import { FILES_HERE } from '../format/files.ts';
 import { isEnd, type LedgerEntry, type StartEntry } from '../format/ledger.ts';
 import type { StoredRun } from '../format/run.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { Reports } from './reports.ts';
 
 export type AbsentRun = ReturnType<typeof listAbsent>[number];
@@ -21,7 +20,7 @@ export function listAbsent(reports: Reports) {
   const places = new Set(entries.filter(isStart).filter(isHere).map(placeOf));
   const merged = listMerged(reports);
   const shown = filterReasons(entries);
-  const runs = [...groupBy(entries, ({ run }) => run).values()].filter((all) => !all.some(isHere));
+  const runs = [...Map.groupBy(entries, ({ run }) => run).values()].filter((all) => !all.some(isHere));
   return runs
     .flatMap((all) => {
       const start = all.find(isStart);

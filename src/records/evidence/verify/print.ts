@@ -4,7 +4,6 @@ import { EVIDENCE_LIMITS } from '../format/limits.ts';
 import { count } from '../../../support/count.ts';
 import type { Problem } from '../format/json.ts';
 import { shortId } from '../format/keys.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import type { Outcome, PointNumber, PointResult } from './result.ts';
 import { describeStoredReason } from '../../../formats/stored-reason.ts';
 import type { Verification } from './verify.ts';
@@ -150,7 +149,7 @@ function renderPoint(
   const lines = (pick: (result: PointResult) => readonly string[]): string[] => {
     const all = results.flatMap((result) => pick(result).map((line) => ({ line, run: result.run })));
     // A line that is the same for many nights is printed once.
-    return [...groupBy(all, ({ line }) => line)].map(([line, same]) => {
+    return [...Map.groupBy(all, ({ line }) => line)].map(([line, same]) => {
       const [first, last] = [same[0]?.run, same.at(-1)?.run];
       const place = same.length > 1 ? `${same.length} runs, ${first} to ${last}` : first;
       return several && first !== null ? `${place}: ${line}` : line;

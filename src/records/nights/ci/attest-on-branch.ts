@@ -1,6 +1,6 @@
 // A person signs a statement about a run of a CI system: the ledger is on a branch, and the files of the run were downloaded from its job.
 // The branch also gets what was signed and the pages that show it, since the artifacts of a job can't be changed.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -11,7 +11,6 @@ import { listUnshared, mergeLedger } from '../../evidence/ledger/merge.ts';
 import { readUnchangedRun } from '../../evidence/sealed-run.ts';
 import { usage } from '../../../support/errors.ts';
 import { createPrivateFolder } from '../../../support/private-folder.ts';
-import { globSync } from '../../../support/backports/backports.ts';
 import { ATTESTED, type BranchOfOrigin, readExisting } from './branch.ts';
 
 /** Other people and runs push to the branch, too. */

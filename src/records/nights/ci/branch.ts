@@ -1,6 +1,6 @@
 // A branch of the project's repository that keeps files for machines which are thrown away. The work tree, the index and the branches of
 // the checkout stay as they are.
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PARTS } from '../../../pipeline/verify/trends/parts/memory.ts';
@@ -9,7 +9,6 @@ import { LEDGER_FILE, LEDGER_HEAD_FILE } from '../../evidence/format/files.ts';
 import { type DrillError, labFailure, reasonOf, usage } from '../../../support/errors.ts';
 import { createPrivateFolder } from '../../../support/private-folder.ts';
 import { runProgram } from '../../../support/program/command.ts';
-import { AsyncDisposableStack, globSync } from '../../../support/backports/backports.ts';
 import { MANIFEST_NODES } from '../../../pipeline/verify/trends/manifest-nodes.ts';
 
 /** Has what people signed about runs, and the pages that show it, in a folder for each run: its other files are with the CI job. */

@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatSeconds, monotonic, type Seconds, seconds } from '../../../support/clock.ts';
 import { causesOf, DrillError } from '../../../support/errors.ts';
-import { fetchWithProxy } from '../../../support/backports/backports.ts';
 import type { Message } from './message.ts';
 import { loginOf, type Secrets, withoutLogin } from './secret.ts';
 
@@ -91,7 +90,7 @@ export async function request(
   let response: Response;
   let text: string;
   try {
-    response = await fetchWithProxy(withoutLogin(address), {
+    response = await fetch(withoutLogin(address), {
       method,
       headers: { 'user-agent': 'swarm-drill', ...(authorization && { authorization }), ...headers },
       ...(body !== undefined && { body }),

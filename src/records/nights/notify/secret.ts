@@ -2,7 +2,6 @@
 // sent, and removed from every text that a server or a library returns.
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { parseUrl } from '../../../support/backports/backports.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { decodeText } from '../../../support/read-text.ts';
 import { systemReason } from '../../../support/system-error.ts';
@@ -59,7 +58,7 @@ export class Secrets {
   async readUrl(): Promise<URL> {
     const text = (await this.read('url')) ?? '';
     // The parser would join several lines.
-    const url = /\s/.test(text) ? null : parseUrl(text);
+    const url = /\s/.test(text) ? null : URL.parse(text);
     if (url && ['http:', 'https:'].includes(url.protocol)) return url;
     const place = this.#target['url-file'] ?? this.#target['url-env'];
     throw missing(`${place}: expected a single http or https URL`, 'Correct it');
@@ -86,7 +85,7 @@ const SHORTEST_PART = 8;
 
 function partsOf(value: string): string[] {
   const whole = [value, encodeURIComponent(value), Buffer.from(value).toString('base64')];
-  const url = parseUrl(value);
+  const url = URL.parse(value);
   if (!url) return whole;
   const { pathname, search } = url;
   const parts = [...pathname.split('/'), ...search.split(/[?&=]/)];

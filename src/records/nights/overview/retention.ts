@@ -1,6 +1,6 @@
 // Removes the files of old runs. The ledger keeps what they were: each removal is an entry of it, so that an auditor sees that nothing
 // was hidden. What is still needed stays, however old it is.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { readlink, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { appendEntry } from '../../evidence/ledger/append.ts';
@@ -14,7 +14,6 @@ import { readLedger } from '../../history/ledger.ts';
 import { formatAge, utcNow } from '../../../support/clock.ts';
 import type { PastRun } from '../../history/past-run.ts';
 import { collectDrills } from '../../history/drill-history.ts';
-import { globSync } from '../../../support/backports/backports.ts';
 
 /**
  * Returns which runs that started more than `keepSeconds` ago can go. These stay: the last run; of each drill the last result and the last

@@ -1,13 +1,14 @@
 // The connection with a real shell at its other end.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { Duplex, Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import type { ContainerProcess } from '../../../../src/lab/engine/start-process.ts';
 import { Connection } from '../../../../src/lab/containers/connection.ts';
 import { seconds } from '../../../../src/support/clock.ts';
 import { orTimedOut } from '../../../../src/support/abort.ts';
 import { withTrace } from '../../../../src/support/trace.ts';
+import { duplexOf } from '../../../support/duplex.ts';
 
 /** Opens shells that end when a command fails, and counts them. */
 function openShells() {
@@ -23,7 +24,7 @@ function openShells() {
       yield* shell.stdout as AsyncIterable<Buffer>;
       await closed;
     }
-    const io = Duplex.from({ readable: Readable.from(output()), writable: shell.stdin });
+    const io = duplexOf({ readable: Readable.from(output()), writable: shell.stdin });
     const running = { io, stderr: () => printed } as unknown as ContainerProcess;
     return { name: 'sh', running, echo: (text) => `echo ${text}` };
   });

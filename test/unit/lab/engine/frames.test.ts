@@ -2,6 +2,7 @@ import { Duplex, PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { demultiplex, FrameStream } from '../../../../src/lab/engine/frames.ts';
+import { duplexOf } from '../../../support/duplex.ts';
 
 const frame = (stream: 1 | 2, payload: Buffer): Buffer => {
   const header = Buffer.alloc(8);
@@ -13,7 +14,7 @@ const pattern = (bytes: number): Buffer => Buffer.alloc(bytes, 'a binary pattern
 
 /** @param chunks of the connection, in any size */
 function connection(chunks: Iterable<Buffer>): FrameStream {
-  const raw = Duplex.from({ readable: PassThrough.from(chunks), writable: new PassThrough() });
+  const raw = duplexOf({ readable: PassThrough.from(chunks), writable: new PassThrough() });
   return new FrameStream(raw);
 }
 

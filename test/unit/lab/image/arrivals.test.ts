@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Arrived, watchArrivals } from '../../../../src/lab/image/arrivals.ts';
 import { withProgress } from '../../../../src/lab/progress.mjs';
-import { withResolvers } from '../../../../src/support/backports/backports.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -12,7 +11,7 @@ async function download(reports: Readonly<Record<number, Arrived>>, ends: number
   const lines: string[] = [];
   const print = (line: string): void => void lines.push(line);
   const error = await withProgress(print, async (): Promise<unknown> => {
-    const end = withResolvers<undefined>();
+    const end = Promise.withResolvers<undefined>();
     let report = (_: Arrived): void => {};
     const watched = watchArrivals('pulling web:1', (one) => {
       ({ report } = one);

@@ -3,13 +3,12 @@ import { mkdtemp, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { extract, pack } from 'tar-stream';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { findImages, type ImageSource } from '../../../../src/lab/named/find.ts';
 import { listArchive, streamImages } from '../../../../src/lab/named/archive.ts';
 import { sha256 } from '../../../../src/support/sha256.ts';
-import { zstdOf } from '../../../support/zstd.ts';
 
 let directory: string;
 beforeAll(async () => {
@@ -124,7 +123,7 @@ async function loaded(names: readonly string[], archives: readonly string[], pla
 test.for([
   ['plain', (bytes: Buffer) => bytes],
   ['gzip', gzipSync],
-  ['zstd', zstdOf],
+  ['zstd', zstdCompressSync],
 ] as const)('loads the named images of an archive, and no others: %s', async ([form, compress]) => {
   const path = await write(`saved.${form}`, compress(await saved()));
   const both = await loaded(['shop/web', 'postgres:15'], [path]);

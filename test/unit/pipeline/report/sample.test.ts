@@ -1,13 +1,12 @@
 // reports/sample, which people see before they install anything, is what the program makes of the journals in it.
 // UPDATE_SAMPLE=1 writes its pages again. test/support/manual/record-sample.ts records other journals.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { writeRunReport } from '../../../../src/pipeline/report/write.ts';
 import { ROOT } from '../../../support/program.ts';
-import { globSync } from '../../../../src/support/backports/backports.ts';
 
 const SAMPLE = join(ROOT, 'reports/sample');
 const filesIn = (directory: string): string[] => globSync('**/*.{html,json,xml}', { cwd: directory }).sort();

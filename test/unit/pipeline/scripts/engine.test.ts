@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { AsyncDisposableStack } from '../../../../src/support/backports/backports.ts';
 import { TOOL_LABEL } from '../../../../src/lab/labels.ts';
 import { HARMLESS_DEVICE, INSTEAD_OF_PRIVILEGED } from '../../../../src/pipeline/deploy/devices.ts';
 import { ROOT } from '../../../support/program.ts';

@@ -1,11 +1,11 @@
 // The drill file: its JSON schema for editors, and the examples in the docs.
+import { globSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { format } from 'prettier';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { BackupDrill } from '../../../../src/project/drill-file/definition.ts';
-import { globSync } from '../../../../src/support/backports/backports.ts';
 import { parseYaml } from '../../../../src/support/yaml.ts';
 import { blocksOf } from '../../../support/manual/walk.ts';
 import { ROOT } from '../../../support/program.ts';

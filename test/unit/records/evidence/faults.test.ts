@@ -1,5 +1,5 @@
 // What is known of the checks: the faults that they found in controls, and what a run's statement repeats of them.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,6 @@ import { sha256 } from '../../../../src/support/sha256.ts';
 import { SampleReports, withTriedCheck } from '../../../support/evidence/signed-run.ts';
 import { addFault } from '../../../support/record-fault.ts';
 import { recoveredSample } from '../../../support/report/samples.ts';
-import { globSync } from '../../../../src/support/backports/backports.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const fault = (more: Partial<Fault> = {}): Fault => ({

@@ -7,7 +7,6 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { measureEngines } from '../../../../src/runner/jobs/engines.ts';
 import type { Drill } from '../../../../src/drill/plan.ts';
 import type { Lab } from '../../../../src/lab/lab.ts';
-import { AsyncDisposableStack } from '../../../../src/support/backports/backports.ts';
 
 let directory: string;
 let stack: AsyncDisposableStack;

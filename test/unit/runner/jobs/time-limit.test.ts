@@ -3,7 +3,6 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DrillEnd } from '../../../../src/runner/jobs/messages.ts';
 import { drillLimitOf, limitTime } from '../../../../src/runner/jobs/time-limit.ts';
 import { minutes } from '../../../../src/support/clock.ts';
-import { withResolvers } from '../../../../src/support/backports/backports.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -15,7 +14,7 @@ const REASON = 'the drill timed out after 30 min';
 
 /** Starts a drill that may take 30 minutes. */
 function startDrill({ onStop }: { onStop?: DrillEnd } = {}) {
-  const { promise: ended, resolve: end } = withResolvers<DrillEnd>();
+  const { promise: ended, resolve: end } = Promise.withResolvers<DrillEnd>();
   const stop = vi.fn(() => {
     if (onStop) end(onStop);
   });

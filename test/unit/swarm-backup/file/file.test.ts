@@ -1,4 +1,5 @@
 // A swarm file that is damaged, foreign or encrypted for another key is refused, with the reason.
+import { createZstdCompress } from 'node:zlib';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -19,7 +20,6 @@ import { type OpeningKey, type SealingKey, sealStream } from '../../../../src/sw
 import { sampleManifest, swarmFile, writeFiles } from '../../../support/swarm-manifest.ts';
 import { fileSource, fileTarget, memoryTarget } from '../../../../src/swarm-backup/file/target.ts';
 import { writeSwarmFile } from '../../../../src/swarm-backup/file/write.ts';
-import { createZstdCompress } from '../../../../src/support/backports/backports.ts';
 
 const identity = await generateX25519Identity();
 const lock: SealingKey = { recipients: [await identityToRecipient(identity)] };

@@ -1,6 +1,5 @@
 // Which backup a drill restored, for the first screen, the terminal and the auditor's page.
 import type { BackupSource } from '../../../../model/artifact.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { redactPasswords } from '../../../../support/redaction/passwords.ts';
 import { restoredNothing } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
@@ -17,7 +16,7 @@ export function listSources({ stored, artifacts, startedAt, job }: Report): Back
       takenAt: createdAt,
     }));
   const all = (stored?.sources ?? read).toSorted((a, b) => b.takenAt.localeCompare(a.takenAt));
-  return [...groupBy(all, ({ repository, id }) => `${repository}\n${id}`).values()].flatMap(([newest]) =>
+  return [...Map.groupBy(all, ({ repository, id }) => `${repository}\n${id}`).values()].flatMap(([newest]) =>
     newest ? { ...newest, repository: nameRepository(newest.repository) } : [],
   );
 }

@@ -3,7 +3,6 @@ import { type Basis, describeBasis } from '../../../../drill/verdict/basis.ts';
 import type { CheckResult } from '../../../../model/check.ts';
 import type { DataFact } from '../../../../model/data.ts';
 import type { PartFact } from '../../../../model/part.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { singularOf } from '../../../../support/count.ts';
 import { formatSize } from '../../../../support/size.ts';
 import { isPartialLoss } from '../../job-failure.ts';
@@ -51,7 +50,7 @@ export function listData(report: Report): DataRow[] {
   const { checks, stored, artifacts } = report;
   const withData = checks.flatMap(({ data, ...check }) => (data ? { ...check, data } : []));
   // Several checks may count the same database or volume.
-  const counted = [...groupBy(withData, ({ subject, data }) => subject ?? data.name).values()].flatMap(
+  const counted = [...Map.groupBy(withData, ({ subject, data }) => subject ?? data.name).values()].flatMap(
     (own) =>
       own
         .toSorted((a, b) => rankOf(a) - rankOf(b))

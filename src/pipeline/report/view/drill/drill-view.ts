@@ -6,7 +6,6 @@ import { formatOthers } from '../../measure/side-by-side.ts';
 import { capitalize, formatInteger, formatTime, phaseLabel, pluralize } from '../format.ts';
 import { listSkipped } from '../skipped-view.ts';
 import { signOfCheck, VERDICT_SIGNS } from '../verdict-view.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { buildAttachments } from './attachments-view.ts';
 import { buildAvailability } from './availability-view.ts';
 import { buildChanges } from './changes-view.ts';
@@ -70,7 +69,7 @@ export function buildDrillView(report: Report) {
       checkedBy: row.checkedBy.join(', '),
       excluded: row.excluded.join('; '),
     })),
-    methodLimits: [...groupBy(report.artifacts, ({ method }) => method)]
+    methodLimits: [...Map.groupBy(report.artifacts, ({ method }) => method)]
       .map(([method, own]) => ({ method, limits: [...new Set(own.flatMap(({ limits }) => limits))] }))
       .filter(({ limits }) => limits.length > 0),
     proof: report.disaster.map((row) => ({ ...row, same: row.after === row.before })),
@@ -142,7 +141,7 @@ const describeNode = (node: Report['topologies']['before'][number]) => ({
   engine: node.engine ?? '',
   isDown: node.state !== 'ready',
   labels: Object.entries(node.labels).map(([key, value]) => `${key}=${value}`),
-  tasks: [...groupBy(node.tasks, (task) => task)].map(([name, { length }]) =>
+  tasks: [...Map.groupBy(node.tasks, (task) => task)].map(([name, { length }]) =>
     length > 1 ? `${name} × ${length}` : name,
   ),
 });

@@ -3,7 +3,6 @@ import { endTime, findCriticalPath, sumByStep } from '../../measure/critical-pat
 import type { Report, Step } from '../../schema.ts';
 import { buildTicks, flagsOf, placeFlags } from '../axis.ts';
 import { cssPercent, formatShare, formatTime, phaseLabel, pluralize } from '../format.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 
 /** In seconds. Shorter gaps between steps are not drawn. */
 const SMALLEST_DRAWN = 0.25;
@@ -35,7 +34,7 @@ export function buildWaterfall({ steps, totalSeconds: total, marks, harness }: R
     proven: place(proven),
     ticks: buildTicks(total),
     flags: placeFlags([...flagsOf(marks), { tone: 'proven', label: 'proven', at: proven }], total),
-    phases: [...groupBy(steps, ({ phase }) => phase)].map(([phase, rows]) => {
+    phases: [...Map.groupBy(steps, ({ phase }) => phase)].map(([phase, rows]) => {
       // A phase without steps is a single row that has its name.
       const [own] = rows.length === 1 && rows[0]?.name === phase ? rows : [];
       const seconds = rows.reduce((sum, step) => sum + step.seconds, 0);

@@ -1,7 +1,6 @@
 // The results of some drills of a run, as failures.mustache shows them on the page of the run and on that of a kind of failure.
 import { labelOfFailure } from '../../../../drill/failure-class.ts';
 import { VERDICTS } from '../../../../drill/verdict/verdict.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import type { EarlierResults } from '../../earlier-results.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
 import type { FailureClass, FailureRow, Report, Run } from '../../schema.ts';
@@ -69,7 +68,7 @@ function listUnproven(rows: readonly Pick<FailureRow, 'drill' | 'unproven'>[], r
   const all = rows.flatMap(({ drill, unproven }) =>
     unproven.map((one) => ({ ...one, drill, link: linkTo(drill, root) })),
   );
-  return [...groupBy(all, ({ check, reason }) => `${check}\0${reason}`).values()].map((drills) => ({
+  return [...Map.groupBy(all, ({ check, reason }) => `${check}\0${reason}`).values()].map((drills) => ({
     ...drills[0],
     drills,
   }));
@@ -79,7 +78,7 @@ function listUnproven(rows: readonly Pick<FailureRow, 'drill' | 'unproven'>[], r
 export function buildFailureView(one: FailureClass, { drills }: Run, earlier: EarlierResults) {
   const engineOf = ({ engine }: FailureRow): string => engine || 'unknown';
   const engines = [...new Set(one.rows.map(engineOf))].sort();
-  const byMethod = groupBy(one.rows, ({ method }) => method || 'no backup method');
+  const byMethod = Map.groupBy(one.rows, ({ method }) => method || 'no backup method');
   const table = buildFailureTable({ failures: [one], drills }, earlier, '../');
   return {
     ...table,

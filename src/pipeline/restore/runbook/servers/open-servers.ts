@@ -1,5 +1,4 @@
 // Starts the lab's substitutes for production's storage servers. A runbook reads from them, and a backup job writes to them.
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { step } from '../../../../support/trace.ts';
 import type { Address } from '../../../../project/drill-file/address.ts';
 import type { Session } from '../../../deploy/session.ts';
@@ -12,7 +11,7 @@ import { openSshHost } from './ssh-host.ts';
 /** Starts a server for each ssh host, and one for all buckets. */
 export async function openServers({ swarm }: Session, addresses: readonly Address[]) {
   const behindSsh = [
-    ...groupBy(
+    ...Map.groupBy(
       addresses.filter((one) => one.kind === 'ssh'),
       ({ host }) => host,
     ),

@@ -1,6 +1,5 @@
 // Leads the nodes, and what a runbook starts on them, to the servers of the lab when they call a store of production.
 import { isIP } from 'node:net';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import { copyFiles } from '../../../deploy/host-files.ts';
 import type { OpenServer, Route } from './server.ts';
@@ -56,7 +55,7 @@ export function planRoutes(
 ): Pick<Reach, 'hosts'> & { readonly rules: readonly string[] } {
   const standIns = new Map<string, string>();
   const hosts: Record<string, string> = {};
-  const rules = [...groupBy(routes, ({ host }) => host)].flatMap(([host, own]) => {
+  const rules = [...Map.groupBy(routes, ({ host }) => host)].flatMap(([host, own]) => {
     const ways = own.map(({ port, to }) => `${port} ${to}`);
     if (isIP(host) !== 0) return ways.map((way) => `${host} ${way}`);
     const kind = String([...new Set(ways)].sort());

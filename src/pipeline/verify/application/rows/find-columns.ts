@@ -1,6 +1,5 @@
 // Finds the columns whose values name files, from the first rows of each table. No application is known by name.
 import type { RowSource } from '../../../../databases/common/row-source.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { type FileNames, MOST_PARTS } from './file-names.ts';
 import { listTables, readRows, type Table } from './tables.ts';
 import { isSet, PLAIN, readReference, readTime } from './values.ts';
@@ -69,7 +68,7 @@ function describeColumns(table: Table, all: readonly string[][], names: FileName
     );
     const shapes = new Map<string, number>();
     const unfound = new Map<string, string[]>();
-    for (const [shape, ofShape] of groupBy(references, (one) => one.shape)) {
+    for (const [shape, ofShape] of Map.groupBy(references, (one) => one.shape)) {
       if (ofShape.length < ENOUGH) continue;
       const paths = ofShape.map(({ path }) => path);
       if (shape === PLAIN && mayMatchByChance(paths, names)) continue;

@@ -1,7 +1,6 @@
 // The tables of a restored database, whichever it is, and what their columns are good for.
 import type { Readable } from 'node:stream';
 import { type RowSource, unescapePrinted } from '../../../../databases/common/row-source.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { forEachLine } from '../../../../support/for-each-line.ts';
 
 export interface Table {
@@ -42,7 +41,7 @@ export const listTables = async (source: RowSource): Promise<Table[]> =>
 export async function listAllTables(source: RowSource): Promise<Table[]> {
   const columns: string[][] = [];
   await source.listColumns((output) => readRows(output, (row) => columns.push(row)));
-  return [...groupBy(columns, ([schema, table]) => `${schema}\0${table}`).values()].map((ofTable) =>
+  return [...Map.groupBy(columns, ([schema, table]) => `${schema}\0${table}`).values()].map((ofTable) =>
     describeTable(source, ofTable),
   );
 }

@@ -1,6 +1,5 @@
 // How files of production differ, in numbers: reports name folders at the top of such a volume, and nothing below them.
 import type { Finding } from '../../../../model/finding.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { nameOf } from './entry.ts';
 import { found } from './wording.ts';
 
@@ -31,7 +30,7 @@ export const countByFolder = (
 ): Finding[] =>
   (Object.keys(differences) as Severity[]).flatMap((how) => {
     const inside = differences[how].filter(({ path }) => path !== '.');
-    const counts = [...groupBy(inside, ({ path }) => folderOf(path))].map(([folder, all]) =>
+    const counts = [...Map.groupBy(inside, ({ path }) => folderOf(path))].map(([folder, all]) =>
       found('hidden-entries-differ', {
         how,
         folder,

@@ -1,7 +1,6 @@
 // Lists the volumes and bind mounts of the stacks, and decides which paths of each are compared. Every kind of drill with fixtures uses it.
 import { posix } from 'node:path';
 import { isWithoutServer, runsSql } from '../../../../databases/recognise.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { oneNamed } from '../../../../project/compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../../../../project/compose/facts.ts';
 import { nameOf } from '../../../../project/compose/names.ts';
@@ -84,7 +83,7 @@ export function listDataMounts(
   });
   const settings = ofProject.filter(isDeclaredProject).map(({ path }) => path);
   // Stacks may share a mount.
-  const candidates = [...groupBy(uses, ({ source }) => source).values()].flatMap((shared) =>
+  const candidates = [...Map.groupBy(uses, ({ source }) => source).values()].flatMap((shared) =>
     shared.toSorted((a, b) => ownership(b) - ownership(a)).slice(0, 1),
   );
   const written = candidates.filter(

@@ -1,6 +1,5 @@
 // Describes services, networks and volumes without the properties that change when they are deployed again.
 import type { ServiceSpec } from '../../../../lab/engine/api.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import type { Inventory, Objects } from '../../../../lab/swarm/inventory.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { fieldsOf } from '../../../../project/compose/raw.ts';
@@ -94,7 +93,7 @@ const describePort = (service: string, published: string | number | undefined, t
 
 /** Describes Compose projects by their containers. The result contains environment variables: never print it. */
 export function describeProjects(containers: readonly StackContainer[]): ObjectsByKind {
-  const services = [...groupBy(containers, ({ service }) => service.fullName)].map(
+  const services = [...Map.groupBy(containers, ({ service }) => service.fullName)].map(
     ([name, replicas]): [string, object] => [
       name,
       {

@@ -15,7 +15,6 @@ import { endOf, type Ledger, LONGEST_RUN_MS } from '../ledger.ts';
 import type { Pinned } from '../pinned.ts';
 import type { Reports } from '../reports.ts';
 import type { Findings, Scene } from '../result.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { describeOtherKey, describeUntrusted } from './signature.ts';
 
 export function checkLedger(reports: Scene, findings: Findings): void {
@@ -34,7 +33,7 @@ export function checkLedger(reports: Scene, findings: Findings): void {
       );
   checkHead(reports, ledger, findings);
   checkEarlierHead(ledger, pinned, findings);
-  for (const own of groupBy(ledger.entries, ({ run }) => run).values()) {
+  for (const own of Map.groupBy(ledger.entries, ({ run }) => run).values()) {
     checkEntries(own, reports, findings);
   }
   checkRemovals(reports, ledger, findings);

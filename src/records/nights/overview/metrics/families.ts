@@ -3,7 +3,6 @@ import { VERDICTS } from '../../../../drill/verdict/verdict.ts';
 import type { History } from '../../../history/history.ts';
 import type { DrillStatus } from '../status/drill-status.ts';
 import type { Status } from '../status/status.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 
 export interface Sample {
   readonly labels: Readonly<Record<string, string>>;
@@ -117,7 +116,7 @@ function countResults(history: History, drills: readonly string[]): Family[] {
     .toArray();
   const merged = new Set(runs.map(({ mergedInto }) => mergedInto));
   const ended = runs.filter(({ directory }) => !merged.has(directory)).flatMap((run) => run.drills);
-  const byDrill = groupBy(ended, ({ drill }) => drill);
+  const byDrill = Map.groupBy(ended, ({ drill }) => drill);
   const unended = runs.filter(({ state, late }) => state === 'did not end' || late !== undefined).length;
   return [
     {

@@ -3,7 +3,6 @@ import { countedTime, isPaused, type Pause } from '../../../evidence/format/paus
 import { formatInteger, pluralize } from '../../../../pipeline/report/view/format.ts';
 import type { Occurrence, PastRun } from '../../../history/past-run.ts';
 import type { Status } from '../status/status.ts';
-import { groupBy } from '../../../../support/backports/backports.ts';
 import { linkToRun } from './run-rows.ts';
 
 const DAY_MS = 86_400_000;
@@ -136,7 +135,7 @@ export function buildDays(
   pauses: readonly Pause[] = [],
 ) {
   const started = runs.filter(({ state }) => state !== 'withdrawn');
-  const byDate = groupBy(started, ({ startedAt }) => dateOf(startedAt));
+  const byDate = Map.groupBy(started, ({ startedAt }) => dateOf(startedAt));
   const missing = findMissing(due, `${to}T23:59:59.999Z`, pauses);
   const days = [];
   for (let day = Date.parse(from); day <= Date.parse(to); day += DAY_MS) {

@@ -5,7 +5,6 @@ import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Method } from '../../../../../src/model/method.ts';
 import * as methods from '../../../../../src/pipeline/backup/methods/methods.ts';
-import { groupBy } from '../../../../../src/support/backports/backports.ts';
 
 type AnyMethod = Pick<Method<never, never, unknown>, 'name' | 'limits'>;
 
@@ -52,7 +51,7 @@ const SECTIONS: Sections = {
 
 /** Returns the methods that have the limit. A method is named by its calls if only some of its options have it. */
 function methodsWith(limit: string, variants: readonly Variant[]): string[] {
-  return [...groupBy(variants, ({ method }) => method)].flatMap(([method, all]) => {
+  return [...Map.groupBy(variants, ({ method }) => method)].flatMap(([method, all]) => {
     const limited = all.filter(({ limits }) => limits.includes(limit));
     return limited.length === all.length ? [method] : limited.map(({ call }) => call);
   });

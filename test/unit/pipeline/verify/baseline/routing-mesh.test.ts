@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Duplex } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { routingMeshAnswers } from '../../../../../src/pipeline/verify/baseline/routing-mesh.ts';
 import type { Swarm } from '../../../../../src/lab/swarm/swarm.ts';
+import { duplexOf } from '../../../../support/duplex.ts';
 
 /** Relays as the `nc` of a node does: it stays open for as long as its input is. */
 const RELAY = `const socket = require('net').connect(process.argv[1], '127.0.0.1');
@@ -20,7 +20,7 @@ async function nodeWith(name: string, status: number) {
   const dial = async () => {
     const relay = spawn(process.execPath, ['-e', RELAY, String((server.address() as AddressInfo).port)]);
     onTestFinished(() => void relay.kill());
-    return Duplex.from({ readable: relay.stdout, writable: relay.stdin });
+    return duplexOf({ readable: relay.stdout, writable: relay.stdin });
   };
   return { name, dial };
 }

@@ -3,7 +3,6 @@
 import { posix } from 'node:path';
 import type { Node } from '../../../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../../../lab/swarm/swarm.ts';
-import { AsyncDisposableStack } from '../../../../../support/backports/backports.ts';
 import { layoutFor } from './bind-sources.ts';
 import { unpackOn } from './stack-files.ts';
 

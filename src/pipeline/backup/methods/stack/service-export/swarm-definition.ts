@@ -8,7 +8,6 @@ import {
 } from '../../../../../lab/swarm/service/service-spec.ts';
 import { byName } from '../compare.ts';
 import { namesById, referencesOf, type SwarmObjects } from '../swarm-objects.ts';
-import { groupBy } from '../../../../../support/backports/backports.ts';
 
 interface NodeSettings {
   readonly labels: Readonly<Record<string, string>>;
@@ -66,7 +65,7 @@ function nodesOf(
 
 function namesakesOf(nodes: readonly Member[]): ReadonlyMap<string, readonly string[]> {
   const ready = nodes.filter(({ Status }) => Status?.State === 'ready');
-  const byHost = groupBy(ready, ({ Description }) => Description.Hostname);
+  const byHost = Map.groupBy(ready, ({ Description }) => Description.Hostname);
   return new Map(
     [...byHost]
       .filter(([, members]) => members.length > 1)

@@ -2,7 +2,6 @@
 import type { Check } from '../../../../../model/check.ts';
 import { notChecked, observed, unproven } from '../../../../../model/observation.ts';
 import { describePosition } from '../../../../../project/compose/names.ts';
-import { groupBy } from '../../../../../support/backports/backports.ts';
 import type { Session } from '../../../../deploy/session.ts';
 import { labelOf } from '../../stack/data-mounts.ts';
 import { hasLostTask, inspectContainers, type StackContainer } from '../../stack/service-containers.ts';
@@ -81,7 +80,7 @@ const productionIsAlike = ({ shared, selected }: Placement): Check => ({
   covers: [],
   doesNotProve: 'anything about the nodes of production, which the drill never sees',
   async observe() {
-    const pins = [...groupBy(selected, ({ constraints }) => constraints.join(' and '))].map(
+    const pins = [...Map.groupBy(selected, ({ constraints }) => constraints.join(' and '))].map(
       ([constraints, services]) => ({ constraints, services: services.map(({ name }) => name) }),
     );
     return notChecked(found('placement-not-tested', { shared: shared.map(labelOf), pins }));
