@@ -1,4 +1,4 @@
-// Loads the code of a command. It has hundreds of modules, which Node.js 20 loads a quarter faster with `require` than with `import`.
+// Loads the code of a command. It has hundreds of modules, which Node.js loads faster with `require` than with `import`.
 import { createRequire } from 'node:module';
 import type { Command } from 'commander';
 import type * as watch from '../runner/watch/watch.ts';

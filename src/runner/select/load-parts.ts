@@ -1,4 +1,4 @@
-// Loads the code for a kind of drill file at its first use. Each part has hundreds of modules, which Node.js 20 loads a quarter faster with
+// Loads the code for a kind of drill file at its first use. Each part has hundreds of modules, which Node.js loads faster with
 // `require` than with `import`. Don't `import()` them elsewhere: `require` fails while one of their modules is being imported.
 import { createRequire } from 'node:module';
 import type * as backupDrill from '../../drill-kinds/backup-drill.ts';
