@@ -9,6 +9,7 @@ import type { SeedStep } from '../../project/drill-file/job-fields.ts';
 import { findService } from '../../project/mounts/lookup.ts';
 import { RunningApp } from '../deploy/app/running-app.ts';
 import { planFiles } from './seed-files.ts';
+import { planScript } from './seed-script.ts';
 import { planSql } from './seed-sql.ts';
 
 export type Seed = (session: Session) => Promise<unknown>;
@@ -37,6 +38,10 @@ function planStep(
       name: `run ${where} in ${one.in}`,
       load: (session) => new RunningApp(session).run(one.in, one.command),
     };
+  if ('run' in one) {
+    const load = planScript(findFixture(one.run, where, base), one.arguments ?? [], service, where);
+    return { name: `run ${one.run} in ${one.in}`, load };
+  }
   const load = planSql(findFixture(one.sql, where, base), service, one.database);
   return { name: `load ${one.sql} into ${one.in}`, load };
 }

@@ -18,6 +18,11 @@ export const SeedStep = z.union([
     into: text.describe('a volume or bind mount, or a directory in one: `uploads/avatars`'),
   }),
   z.strictObject(inService),
+  z.strictObject({
+    run: text.describe('a script of the project; the service need not mount it'),
+    in: inService.in,
+    arguments: z.array(typed).optional(),
+  }),
 ]);
 export type SeedStep = z.infer<typeof SeedStep>;
 
