@@ -153,6 +153,8 @@ export interface ServiceFacts {
   readonly networks: readonly string[];
   readonly secrets: readonly string[];
   readonly configs: readonly string[];
+  /** Where its containers have these secrets and configs. */
+  readonly objectMounts: readonly ObjectMount[];
   readonly ports: readonly PortFacts[];
   readonly mode: 'replicated' | 'global' | 'replicated-job' | 'global-job';
   /** 1 for a global service; 0 is normal for a job that a scheduler starts. */
@@ -184,6 +186,14 @@ export interface MountFacts {
   readonly readOnly: boolean;
   /** Whether a plugin of the swarm provides the volume, to whichever node needs it. */
   readonly isOfCluster?: boolean;
+}
+
+export interface ObjectMount {
+  readonly kind: 'secrets' | 'configs';
+  /** Key of the top-level object. */
+  readonly source: string;
+  /** Absolute path in the container. */
+  readonly target: string;
 }
 
 export interface PortFacts {

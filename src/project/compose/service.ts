@@ -1,8 +1,9 @@
 // Reads a service from each compose file, and merges them as Docker does.
+import { posix } from 'node:path';
 import { kindOfImage, kindOfService } from '../../databases/recognise.ts';
 import { readMount, readPorts } from './entries.ts';
 import { readEnvironment } from './environment.ts';
-import type { MountFacts, Position, PortFacts, ServiceFacts } from './facts.ts';
+import type { MountFacts, ObjectMount, Position, PortFacts, ServiceFacts } from './facts.ts';
 import type { ComposeFile } from './load-compose-files.ts';
 import { commandOf, fieldsOf, isFields, listOf, textOf, textsOf } from './raw.ts';
 import { backupReason, schedulerReason } from './roles.ts';
@@ -51,6 +52,7 @@ export async function readService(name: string, file: ComposeFile): Promise<Serv
       : listOf(service.networks).map(textOf),
     secrets: sourcesOf(service.secrets),
     configs: sourcesOf(service.configs),
+    objectMounts: [...mountsOf('secrets', service.secrets), ...mountsOf('configs', service.configs)],
     mode: textOf(deploy.mode),
     endpointMode: textOf(deploy.endpoint_mode),
     replicas: deploy.replicas === undefined ? undefined : Number(deploy.replicas),
@@ -63,6 +65,17 @@ export async function readService(name: string, file: ComposeFile): Promise<Serv
 
 const sourcesOf = (entries: unknown): string[] =>
   listOf(entries).map((entry) => textOf(isFields(entry) ? entry.source : entry));
+
+const mountsOf = (kind: ObjectMount['kind'], entries: unknown): ObjectMount[] =>
+  listOf(entries).map((entry) => {
+    const { source = entry, target } = fieldsOf(entry);
+    const directory = kind === 'secrets' ? '/run/secrets' : '/';
+    return {
+      kind,
+      source: textOf(source),
+      target: posix.resolve(directory, textOf(target) || textOf(source)),
+    };
+  });
 
 /**
  * Empty fields of the later file change nothing. Mounts replace each other by target, ports by the published number (so 53/udp
@@ -80,6 +93,11 @@ export const mergeServices = (base: Service, later: Service): Service => ({
   networks: union(base.networks, later.networks),
   secrets: union(base.secrets, later.secrets),
   configs: union(base.configs, later.configs),
+  objectMounts: replaceByKey(
+    base.objectMounts,
+    later.objectMounts,
+    ({ kind, source }) => `${kind} ${source}`,
+  ),
   mode: later.mode || base.mode,
   endpointMode: later.endpointMode || base.endpointMode,
   replicas: later.replicas ?? base.replicas,

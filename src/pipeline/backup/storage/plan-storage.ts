@@ -8,8 +8,9 @@ import { readStacks } from '../../deploy/session.ts';
 import type { BackupDrill, Source } from '../../../project/drill-file/definition.ts';
 import { withOneVolume } from '../../../project/mounts/data.ts';
 import type { ProjectPath } from '../../../project/mounts/project.ts';
-import { readPassword, requireOwnValues } from './credentials.ts';
+import { requireOwnValues } from './credentials.ts';
 import { type LocatedSource, locateSources, nodePathsOf, storageMountsOf } from './locations.ts';
+import { readPassword } from './password.ts';
 import { listSources, mapSources } from './sources.ts';
 import { withoutPaths } from './without-storage.ts';
 
@@ -43,7 +44,8 @@ export interface StoragePlan {
 /** Reads only the project's files. @param base directory of the drill file @throws DrillError `usage` */
 export async function planStorage(written: BackupDrill, base: string): Promise<StoragePlan> {
   requireInLab(written);
-  const stacks = (await readStacks({ ...written, from: undefined }, base)).stacks.map(withOneVolume);
+  const { env, ...read } = await readStacks({ ...written, from: undefined }, base);
+  const stacks = read.stacks.map(withOneVolume);
   await requireOwnValues(written, stacks, base);
   const sources = locateSources({ drill: written, stacks, base });
   const stores = new Map<string, PlannedStore>();
@@ -51,7 +53,7 @@ export async function planStorage(written: BackupDrill, base: string): Promise<S
   for (const one of sources) {
     const { source, where, field, pattern, location } = one;
     const key = JSON.stringify([field, location]);
-    const password = await readPassword(one, stacks, base);
+    const password = await readPassword(one, { drill: written, stacks, env, base });
     const store: PlannedStore = stores.get(key) ?? {
       ...one,
       ...password,

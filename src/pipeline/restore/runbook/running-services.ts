@@ -56,6 +56,7 @@ function ofSwarm({ Name, Labels = {}, Mode = {}, EndpointSpec = {}, TaskTemplate
       })),
       secrets: Secrets.map(({ SecretName }) => SecretName),
       configs: Configs.map(({ ConfigName }) => ConfigName),
+      objectMounts: [],
       mode:
         Object.keys(Mode)[0]
           ?.replace(/(?=Job$)/, '-')
@@ -111,6 +112,7 @@ const NOTHING = {
   networks: [],
   secrets: [],
   configs: [],
+  objectMounts: [],
   constraints: [],
   reserves: [],
   mode: '',

@@ -1,12 +1,9 @@
 // Reads the secrets and configs of Compose projects, which are plain files in containers.
-import { posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { ignoreNotFound } from '../../../../lab/engine/errors.ts';
 import { eachEntry } from '../../../../support/program/tar-entries.ts';
 import { secretDigest } from '../../../../support/sha256.ts';
 import type { Objects } from '../../../../lab/swarm/inventory.ts';
-import type { ServiceFacts, StackFacts } from '../../../../project/compose/facts.ts';
-import { fieldsOf, listOf, textOf } from '../../../../project/compose/raw.ts';
 import { servicesToStart, type Session } from '../../../deploy/session.ts';
 import { WHY_UNREAD } from '../wording.ts';
 import { inspectContainers, type StackContainer } from './service-containers.ts';
@@ -20,23 +17,12 @@ export async function readProjectSecrets(session: Session): Promise<Objects> {
   const digests: Record<string, string> = {};
   for (const service of services) {
     const container = containers.find((one) => one.service === service);
-    for (const path of pathsOf(service, session.stacks))
+    for (const { target: path } of service.objectMounts)
       digests[`${path} in ${service.fullName}`] = container
         ? await readDigest(container, path)
         : WHY_UNREAD.noContainer;
   }
   return digests;
-}
-
-function pathsOf(service: ServiceFacts, stacks: readonly StackFacts[]): string[] {
-  const { project } = stacks.find(({ services }) => services.includes(service)) ?? {};
-  const { secrets, configs } = fieldsOf(fieldsOf(project?.config['services'])[service.name]);
-  const resolve = (directory: string, entries: unknown): string[] =>
-    listOf(entries).map((entry) => {
-      const { source = entry, target = source } = fieldsOf(entry);
-      return posix.resolve(directory, textOf(target));
-    });
-  return [...resolve('/run/secrets', secrets), ...resolve('/', configs)];
 }
 
 /** Copies the file out of the container, which may have stopped or may have no `cat`. */
