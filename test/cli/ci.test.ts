@@ -9,9 +9,12 @@ import { parse } from 'yaml';
 import { parseFacts } from '../../src/records/evidence/load-facts.ts';
 import { renderTemplates, writeTemplates } from '../../src/records/nights/ci/init.ts';
 import { CI_KINDS, type CiKind } from '../../src/records/nights/ci/kinds.ts';
+import { lintWorkflow } from '../support/actionlint.ts';
 import { MAIN, ROOT } from '../support/program.ts';
 import { runTool, toolOrUnproven } from '../support/tools.ts';
 import { PLAN } from '../support/ci-plan.ts';
+
+const PULL_REQUESTS = { ...PLAN, schedules: [] };
 
 let project: string;
 beforeEach(async () => {
@@ -80,6 +83,42 @@ describe('the schedules of ci init', () => {
     expect((await init('gitlab')).stdout.match(/SWARM_DRILL_TAG=\w+/g)).toEqual(['SWARM_DRILL_TAG=weekly']);
     await init('jenkins');
     expect(await read('Jenkinsfile.swarm-drill')).toContain("H 1 * * 0'");
+  });
+});
+
+describe('ci init --pull-requests', () => {
+  test.for([
+    ['github', '.github/workflows/swarm-drill.yml'],
+    ['gitlab', '.gitlab/swarm-drill.yml'],
+    ['jenkins', 'Jenkinsfile.swarm-drill'],
+  ] as const)('writes one file for %s, without schedules, keys or a ledger', async ([kind, file]) => {
+    await addDrill('smoke');
+    await addDrill('nightly');
+    const { exitCode, stdout } = await init(kind, '--pull-requests');
+    expect(exitCode).toBe(0);
+    expect(stdout.match(/^wrote .*/gm)).toEqual([`wrote ${file}`]);
+    expect(await read(file)).toMatch(/tags?:? smoke/);
+    expect(stdout + (await read(file))).not.toMatch(
+      /ledger|signing|evidence\.yml|cron|schedule:|: write|@@/i,
+    );
+  });
+
+  test.for([
+    ['github', 'found no drill with the tag smoke'],
+    ['cron', 'cron only runs jobs on a schedule'],
+  ] as const)('writes nothing for %s if it would test nothing', async ([kind, reason]) => {
+    await addDrill('nightly');
+    const { exitCode, stderr } = await init(kind, '--pull-requests');
+    expect(exitCode).toBe(64);
+    expect(stderr).toContain(reason);
+    expect((await readdir(project)).sort()).toEqual(['drills', 'shop.yml']);
+  });
+
+  test('writes a workflow that actionlint accepts', async (context) => {
+    const [text = ''] = (await renderTemplates('github', project, PULL_REQUESTS)).values();
+    expect(Object.keys((parse(text) as { on: object }).on)).toEqual(['pull_request', 'push']);
+    // The action is not installed here.
+    expect(lintWorkflow(context, text).filter(({ kind }) => kind !== 'action')).toEqual([]);
   });
 });
 
@@ -181,6 +220,8 @@ describe('the pipeline of GitLab', () => {
     const wrong = await preview(text.replace('expire_in: 400 days', 'expires: 400 days'));
     expect(wrong.exitCode).not.toBe(0);
     expect(wrong.output).toContain('expires');
+    const [alone = ''] = (await renderTemplates('gitlab', project, PULL_REQUESTS)).values();
+    expect((await preview(alone)).exitCode).toBe(0);
   });
 
   test('pushes the ledger with its own token, though the runner rewrites addresses to that of the job', async () => {
@@ -250,6 +291,9 @@ describe('the pipeline of Jenkins', () => {
       toolOrUnproven(context, 'groovyc', [file, 'Jenkins.groovy'], { cwd: project });
     const right = compile('Right.groovy');
     expect(right.exitCode, right.output).toBe(0);
+    const [alone = ''] = (await renderTemplates('jenkins', project, PULL_REQUESTS)).values();
+    await write('Alone.groovy', alone);
+    expect(compile('Alone.groovy').exitCode).toBe(0);
     expect(compile('Wrong.groovy').output).toMatch(/^Wrong\.groovy: \d+: /m);
   });
 

@@ -1,4 +1,4 @@
-// swarm-drill ci: writes what runs drills every night.
+// swarm-drill ci: writes what runs drills on pull requests and every night.
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Argument, Command } from 'commander';
@@ -13,17 +13,18 @@ import {
   PROJECT,
   projectFile,
 } from '../../support/project.ts';
-import { planJobs } from '../../records/nights/ci/job-plan.ts';
+import { type JobPlan, planJobs, planPullRequests } from '../../records/nights/ci/job-plan.ts';
 import { stepsForBackups } from '../../records/nights/ci/steps-for-backups.ts';
-import { stepsForTags } from '../../records/nights/ci/steps-for-tags.ts';
+import { stepsForPullRequests, stepsForTags } from '../../records/nights/ci/steps-for-tags.ts';
 import { findDrills } from '../../runner/select/drill-files.ts';
 import { detectKinds, proposeRules, writeTemplates } from '../../records/nights/ci/init.ts';
 import { CI, CI_KINDS, type CiKind } from '../../records/nights/ci/kinds.ts';
 
 const examples = `
 Examples:
-  swarm-drill ci init              for the CI system that the project uses
-  swarm-drill ci init systemd      a timer and a hardened service, in ci/systemd/`;
+  swarm-drill ci init                   for the CI system that the project uses
+  swarm-drill ci init --pull-requests   only the check of pull requests
+  swarm-drill ci init systemd           a timer and a hardened service, in ci/systemd/`;
 
 export const ciSubcommand = new Command('ci').description('set up scheduled runs');
 
@@ -33,23 +34,40 @@ ciSubcommand
   .addArgument(
     new Argument('[kind]', 'CI system or scheduler (default: detected from the project)').choices(CI_KINDS),
   )
+  .option('--pull-requests', 'write only a check of pull requests, without schedules, keys or a ledger')
   .option('--force', 'replace existing files, even if somebody changed them')
   .addHelpText('after', examples)
-  .action(async (named: CiKind | undefined, { force = false }: { force?: boolean }) => {
+  .action(async (named: CiKind | undefined, options: { force?: boolean; pullRequests?: boolean }) => {
+    const { force = false, pullRequests = false } = options;
     const kind = named ?? onlyKind(FILES);
-    const plan = await planJobs(await readDrills(), FILES);
+    const { nextForPullRequests, inCheckout } = CI[kind];
+    if (pullRequests && !nextForPullRequests)
+      throw usage(
+        `--pull-requests: ${kind} only runs jobs on a schedule`,
+        'Choose github, gitlab or jenkins, or leave out the option.',
+      );
+    const plan = await (pullRequests ? planPullRequests : planJobs)(await readDrills(), FILES);
     for (const path of await writeTemplates(kind, FILES, { force, plan }))
       console.log(`wrote ${projectFile(path)}`);
-    const rules = await proposeRules(FILES, kind, plan);
-    if (rules.written) console.log(`wrote ${projectFile(rules.written)}`);
-    const missing = CI[kind].inCheckout && explainMissing();
+    const all = pullRequests
+      ? [...(nextForPullRequests ?? []), ...stepsForPullRequests(kind, plan)]
+      : await prepareSchedules(kind, plan);
+    const missing = inCheckout && explainMissing();
     if (missing) console.error(missing);
-    const [first = '', ...next] = CI[kind].next(plan.schedules);
-    const all = [first, ...stepsForTags(kind, plan), ...stepsForBackups(kind, plan), ...next, ...rules.steps];
     const steps = all.map((step, index) => `${index + 1}. ${step}`);
-    const more = 'docs/guides/4-every-night.md explains the secrets, the notifications and the ledger.';
+    const more = pullRequests
+      ? `Drills with the tag nightly, such as further failures, do not run. To schedule them later: \`swarm-drill ci init ${kind} --force\``
+      : 'docs/guides/4-every-night.md explains the secrets, the notifications and the ledger.';
     console.log(asReachedHere(['', 'Next:', ...steps, '', more].join('\n')));
   });
+
+/** Writes evidence.yml if there is none. @returns what is left for the user to do */
+async function prepareSchedules(kind: CiKind, plan: JobPlan): Promise<string[]> {
+  const rules = await proposeRules(FILES, kind, plan);
+  if (rules.written) console.log(`wrote ${projectFile(rules.written)}`);
+  const [first = '', ...next] = CI[kind].next(plan.schedules);
+  return [first, ...stepsForTags(kind, plan), ...stepsForBackups(kind, plan), ...next, ...rules.steps];
+}
 
 /** The jobs have what these drills need. */
 async function readDrills(): Promise<Drill[]> {

@@ -13,7 +13,7 @@ export const NIGHTLY: Schedule = { tag: 'nightly', cron: '17 1 * * *' };
 export const WEEKLY: Schedule = { tag: 'weekly', cron: '47 3 * * 0' };
 
 export interface JobPlan {
-  /** At least one. */
+  /** Empty for a check of pull requests alone. */
   readonly schedules: readonly Schedule[];
   /** No drill has the tag `nightly`, so the scheduled runs include the drills of pull requests. */
   readonly schedulesSmoke: boolean;
@@ -24,13 +24,15 @@ export interface JobPlan {
   readonly notify: readonly NotifyTarget[];
 }
 
+const withTag = (drills: readonly Drill[], tag: Tag): Drill[] =>
+  drills.filter(({ plan }) => (plan.tags ?? DEFAULT_TAGS).includes(tag));
+
 /**
  * @param directory of the project
  * @throws DrillError `usage` if a scheduled job would select no drill
  */
 export async function planJobs(drills: readonly Drill[], directory: string): Promise<JobPlan> {
-  const tagged = (tag: Tag): Drill[] =>
-    drills.filter(({ plan }) => (plan.tags ?? DEFAULT_TAGS).includes(tag));
+  const tagged = (tag: Tag): Drill[] => withTag(drills, tag);
   const smoke = tagged('smoke');
   const schedulesSmoke = smoke.length > 0 && tagged('nightly').length === 0;
   const schedules = [NIGHTLY, WEEKLY].filter(
@@ -50,4 +52,15 @@ export async function planJobs(drills: readonly Drill[], directory: string): Pro
     }),
     notify: (await salvageRecipients([join(directory, 'evidence.yml')])).targets,
   };
+}
+
+/** Plans only the job for pull requests. @throws DrillError `usage` if it would select no drill */
+export async function planPullRequests(drills: readonly Drill[], directory: string): Promise<JobPlan> {
+  const smoke = withTag(drills, 'smoke');
+  if (smoke.length === 0)
+    throw usage(
+      'found no drill with the tag smoke, so the check of pull requests would test nothing',
+      'Write a backup job drill, which has that tag: `swarm-drill init <compose file> --job <script or service>`. Then run this command again.',
+    );
+  return { ...(await planJobs(smoke, directory)), schedules: [], schedulesSmoke: false };
 }

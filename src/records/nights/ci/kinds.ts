@@ -20,6 +20,8 @@ interface CiTemplates {
   readonly inCheckout?: true;
   /** What to do next, one step per entry. */
   readonly next: (schedules: readonly Schedule[]) => readonly string[];
+  /** The same for a check of pull requests alone. Undefined if it has no pull requests. */
+  readonly nextForPullRequests?: readonly string[];
 }
 
 const SIGNING = '`swarm-drill keys init` creates a signing key. Without a key, runs are unsigned.';
@@ -41,6 +43,9 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     files: { 'github.yml': '.github/workflows/swarm-drill.yml' },
     sign: '.github',
     inCheckout: true,
+    nextForPullRequests: [
+      'Commit the workflow. To block a merge, make the job `smoke` a required status check.',
+    ],
     next: () => [
       'Commit the workflow and evidence.yml. Scheduled jobs start once the workflow is on the default branch.',
       `Store the private signing key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
@@ -52,6 +57,9 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     files: { 'gitlab.yml': '.gitlab/swarm-drill.yml' },
     sign: '.gitlab-ci.yml',
     inCheckout: true,
+    nextForPullRequests: [
+      'Add `include: [{ local: .gitlab/swarm-drill.yml }]` to .gitlab-ci.yml, and commit both files.',
+    ],
     next: (schedules) => [
       'Add `include: [{ local: .gitlab/swarm-drill.yml }]` to .gitlab-ci.yml. Commit these two files and evidence.yml.',
       ...schedules.map(
@@ -68,6 +76,11 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     files: { Jenkinsfile: 'Jenkinsfile.swarm-drill' },
     sign: 'Jenkinsfile',
     inCheckout: true,
+    nextForPullRequests: [
+      'Commit the file. Create a multibranch pipeline with the script path Jenkinsfile.swarm-drill that discovers only pull requests.',
+      'Set up a Jenkins agent with the label swarm-drill-smoke and the writable directory /var/cache/swarm-drill, on a disposable machine.',
+      allowEngine('on the agent'),
+    ],
     next: () => [
       'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill. After you have finished the steps below, run the job once to activate its schedule.',
       'Set up a Jenkins agent with the label swarm-drill, on a disposable machine that is used only for drills. The agent needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',

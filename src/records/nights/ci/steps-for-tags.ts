@@ -24,7 +24,7 @@ function stepsForSchedules(kind: CiKind, { schedules, schedulesSmoke, smoke }: J
   ];
 }
 
-function stepsForPullRequests(kind: CiKind, { smoke }: JobPlan): string[] {
+export function stepsForPullRequests(kind: CiKind, { smoke, schedules }: JobPlan): string[] {
   if (!smoke)
     return [
       `No drill has the tag smoke, so pull requests are not tested. To test them, add \`tags: [smoke]\` to a drill that needs no production secret, and ${regenerate(kind)}. ` +
@@ -35,7 +35,7 @@ function stepsForPullRequests(kind: CiKind, { smoke }: JobPlan): string[] {
     `On pull requests, CI runs the drills that have the tag \`smoke\` (currently ${smoke.names.join(', ')}). If these drills use an image that you build yourself, add the build command to the generated file. A comment in it says where.`,
     ...(missing.length > 0
       ? [
-          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. Give those drills test values instead, under \`env\` in the drill file or in a committed file. The steps below store the real secrets for the scheduled drills.`,
+          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. Give those drills test values instead, under \`env\` in the drill file or in a committed file.${schedules.length > 0 ? ' The steps below store the real secrets for the scheduled drills.' : ''}`,
         ]
       : []),
   ];

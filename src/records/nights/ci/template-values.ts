@@ -12,6 +12,7 @@ export function valuesFor(kind: CiKind, { schedules, schedulesSmoke, needs, smok
   const secrets = new Set([...files.map(({ name }) => name), ...needs.variables, ...variablesOf(notify)]);
   return {
     schedules,
+    hasSchedules: schedules.length > 0,
     hasTwoSchedules,
     hasSmoke: smoke !== undefined,
     andSmoke: schedulesSmoke ? ' --tag smoke' : '',

@@ -1,4 +1,9 @@
+@@#hasSchedules@@
 # Restore drills. Written by `swarm-drill ci init github`; docs/guides/4-every-night.md explains it.
+@@/hasSchedules@@
+@@^hasSchedules@@
+# Restore drills for pull requests. Written by `swarm-drill ci init github --pull-requests`.
+@@/hasSchedules@@
 # If you build your own images, add a step that builds them before the swarm-drill action.
 name: swarm-drill
 
@@ -7,6 +12,7 @@ on:
   pull_request:
   push:
   @@/hasSmoke@@
+  @@#hasSchedules@@
   schedule:
     @@#schedules@@
     - cron: '@@cron@@' # @@tag@@ (UTC)
@@ -18,10 +24,11 @@ on:
         type: choice
         options: [nightly, weekly]
   @@/hasTwoSchedules@@
+  @@/hasSchedules@@
 
 jobs:
   @@#hasSmoke@@
-  # Runs code that no one has reviewed, so it gets no secrets and can't write the ledger.
+  # Runs code that no one has reviewed, so it gets no secrets and can't write to the repository.
   smoke:
     if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_name == github.event.repository.default_branch)
     runs-on: ubuntu-24.04
@@ -48,8 +55,11 @@ jobs:
           @@#smokePackages@@
           packages: @@smokePackages@@
           @@/smokePackages@@
+  @@#hasSchedules@@
 
+  @@/hasSchedules@@
   @@/hasSmoke@@
+  @@#hasSchedules@@
   night:
     @@#hasSmoke@@
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -87,3 +97,4 @@ jobs:
           @@#secrets@@
           @@name@@: ${{ secrets.@@name@@ }}
           @@/secrets@@
+  @@/hasSchedules@@

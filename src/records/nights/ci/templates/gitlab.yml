@@ -1,5 +1,10 @@
+@@#hasSchedules@@
 # Restore drills: smoke drills for merge requests; nightly and weekly drills with a ledger and evidence.
 # Written by `swarm-drill ci init gitlab`; docs/guides/4-every-night.md explains it. Include it in .gitlab-ci.yml:
+@@/hasSchedules@@
+@@^hasSchedules@@
+# Restore drills for merge requests. Written by `swarm-drill ci init gitlab --pull-requests`. Include it in .gitlab-ci.yml:
+@@/hasSchedules@@
 #   include:
 #     - local: .gitlab/swarm-drill.yml
 
@@ -58,7 +63,7 @@
     reports:
       junit: reports/*/junit.xml
 
-# Gets neither the signing key nor the right to write the ledger, since it runs code that no one has reviewed.
+# Runs code that no one has reviewed, so it gets no protected variables.
 swarm-drill-smoke:
   extends: .swarm-drill
   rules:
@@ -77,6 +82,7 @@ swarm-drill-smoke:
     exit_codes: [3]
   artifacts:
     expire_in: 2 weeks
+@@#hasSchedules@@
 
 # Pipeline schedules set the variable SWARM_DRILL_TAG: nightly (17 1 * * *) and weekly (47 3 * * 0).
 swarm-drill-night:
@@ -105,3 +111,4 @@ swarm-drill-night:
       timeout --signal=INT --kill-after=10m 330m @@command@@ run --tag "$SWARM_DRILL_TAG"@@andSmoke@@ --ledger-branch swarm-drill-ledger
   artifacts:
     expire_in: 400 days
+@@/hasSchedules@@
