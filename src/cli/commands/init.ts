@@ -1,11 +1,12 @@
-// swarm-drill init: from compose files to a drill of their backup.
+// swarm-drill init: from compose files to a drill of their backup or their backup job.
 import { join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import type { Problem } from '../../project/compose/facts.ts';
 import { initDrill, type InitOptions } from '../../operations/init/init.ts';
+import { commandLine } from '../../support/program/shell.ts';
 import { findNotIgnored } from '../../support/git-ignore.ts';
 import { asReachedHere, FILES } from '../../support/project.ts';
-import { redactOption } from './options.ts';
+import { redactOption, repeated } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
 import { shareStores } from '../../pipeline/locate/find-stored.ts';
 import { printAccounting } from './init-accounting.ts';
@@ -24,6 +25,8 @@ Examples:
   swarm-drill init --example                        write a small stack and a drill of its backup job
   swarm-drill init immich/compose.yml               write drills/immich.drill.yml
   swarm-drill init deploy/shop.yml                  write drills/shop.drill.yml
+  swarm-drill init shop.yml --job ops/backup.sh     write drills/shop-job.drill.yml, which runs this script on test data
+  swarm-drill init shop.yml --job backup            the same for the backup job in this service
   swarm-drill init base.yml live.yml --name shop    files that are deployed together, as the stack "shop"
   swarm-drill init shop.yml --from s3:https://s3.example/backup --env backup.env
                                                     also look into the restic repository
@@ -44,6 +47,14 @@ export const initSubcommand = new Command('init')
     '--runbook <file>',
     'restore script or Markdown runbook that the drill follows to restore the backup',
   )
+  .addOption(
+    new Option(
+      '--job <script|service>',
+      'write a drill that runs this backup job on test data (repeat for several steps)',
+    )
+      .argParser(repeated(String))
+      .conflicts(['runbook', 'counts', 'from', 'env']),
+  )
   .option('--force', 'replace the drill if it exists')
   .option(
     '--counts',
@@ -57,6 +68,7 @@ export const initSubcommand = new Command('init')
       'compose',
       'stack',
       'runbook',
+      'job',
       'force',
       'counts',
       'from',
@@ -80,10 +92,8 @@ export const initSubcommand = new Command('init')
       }
       const base = join(FILES, 'drills');
       using _shared = shareStores(base);
-      const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
-        files,
-        { project: FILES, ask, ...options },
-      );
+      const { name, drill, file, todos, problems, isEmpty, counts, notes, sidecars, ...decided } =
+        await initDrill(files, { project: FILES, ask, ...options });
       if (options.counts) return printCounts(counts);
       const path = relative(process.cwd(), file);
       console.log(`wrote ${path}`);
@@ -101,6 +111,7 @@ export const initSubcommand = new Command('init')
       if (todos.length > 0) console.log('\nYou need to fill these in:');
       for (const { line, where, what } of todos)
         console.log(audienceOf(process.stdout).show(`  ${path}:${line}  ${where}: ${what}`));
+      if (options.job) return await printNextForJob(drill, file, todos.length > 0);
       const manifests = await printCheck(file);
       if (options.from !== undefined) await printAccounting(base, { of: new Set([drill]) });
       const advice = manifests
@@ -110,6 +121,7 @@ export const initSubcommand = new Command('init')
           : await adviseOnDraft(file);
       if (advice && !isEmpty) printManifestAdvice(advice);
       await printNext(drill, { hasTodos: todos.length > 0, env: options.env });
+      if (files.length > 0 && options.runbook === undefined) mentionJob(files, sidecars, options);
     },
   );
 
@@ -131,6 +143,37 @@ async function printCheck(file: string): Promise<FoundManifests | undefined> {
   return manifests;
 }
 
+async function printNextForJob(drill: string, file: string, hasTodos: boolean): Promise<void> {
+  const findings = (await checkWritten(file, () => {})) ?? [];
+  if (findings.length > 0) console.log('\nThe drill file was written. Checking it found these problems:');
+  for (const text of findings) console.log(audienceOf(process.stdout).show(text).replaceAll(/^/gm, '  '));
+  printSteps([
+    ...(hasTodos ? ['Fill in these lines.'] : []),
+    'Add test data under `seed`. Without it, the drill notices a missing volume or database, but not a missing table.',
+    `\`swarm-drill run ${drill}\` runs the job in a lab, and restores its backup.`,
+    '`swarm-drill ci init --pull-requests` runs the drill on each pull request.',
+  ]);
+}
+
+function mentionJob(
+  files: readonly string[],
+  [sidecar]: readonly string[],
+  { name, compose, stack }: Omit<InitOptions, 'project'>,
+): void {
+  if (sidecar === undefined) return;
+  const options = [
+    name === undefined ? [] : ['--name', name],
+    compose ? '--compose' : [],
+    stack ? '--stack' : [],
+  ].flat();
+  const command = commandLine(['init', ...files, ...options, '--job', sidecar]);
+  console.log(
+    asReachedHere(
+      `\nTo test the backup job in the service ${sidecar} on test data, without access to production: \`swarm-drill ${command}\``,
+    ),
+  );
+}
+
 /** @param drill default: all */
 async function printNext(
   drill: string | undefined,
@@ -138,13 +181,16 @@ async function printNext(
 ): Promise<void> {
   const command = (name: string): string => ['swarm-drill', name, drill].filter(Boolean).join(' ');
   const exposed = await findNotIgnored(env === undefined ? [] : [env]);
-  const steps = [
+  printSteps([
     ...(hasTodos ? ['Fill in these lines.'] : []),
     ...exposed.map((path) => `Add ${path} to .gitignore.`),
     `\`${command('validate')}\` checks ${drill === undefined ? 'the drills' : 'the drill'} without starting anything.`,
     `\`${command('run')}\` restores the backup.`,
     '`swarm-drill ci init` sets up nightly runs, and suggests how often each drill must succeed.',
-  ];
+  ]);
+}
+
+function printSteps(steps: readonly string[]): void {
   console.log(
     asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),
   );

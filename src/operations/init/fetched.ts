@@ -37,7 +37,7 @@ function repositoriesOf(call: Call): string[] {
   ];
 }
 
-function addressesIn(call: Call): string[] {
+export function addressesIn(call: Call): string[] {
   const [server] = optionOf(call, '--endpoint', '--endpoint-url').flatMap(
     (url) => /^https?:\/\/[^/$]+/.exec(url) ?? [],
   );

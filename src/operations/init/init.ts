@@ -35,6 +35,8 @@ export interface InitOptions {
   readonly env?: string | undefined;
   /** The script or page that people follow: the drill does the same. */
   readonly runbook?: string | undefined;
+  /** The scripts and services of the backup job, in their order: the drill runs it on fixtures. */
+  readonly job?: readonly string[] | undefined;
   /** Default: each question becomes a TODO. */
   readonly ask?: Ask | undefined;
 }
@@ -42,7 +44,7 @@ export interface InitOptions {
 /** @throws DrillError `usage` for a file that can't be read, and for a drill that exists */
 export async function initDrill(
   files: readonly string[],
-  { project, name, force = false, counts: countsOnly = false, from, env, ...options }: InitOptions,
+  { project, name, force = false, counts: countsOnly = false, from, env, job, ...options }: InitOptions,
 ) {
   const given = files.map((file) => resolve(file));
   const choices = new Choices(options.ask);
@@ -65,10 +67,10 @@ export async function initDrill(
     options.compose === true || (runbook?.script.composes === true && runbook.stack === undefined);
   const isStack = options.stack === true || runbook?.stack !== undefined || paths.length === 0;
   const kind = isProject && paths.length > 0 ? 'project' : isStack ? 'stack' : undefined;
-  const subject = await readSubject(paths, { kind, name, stackName: guessed });
+  const subject = await readSubject(paths, { kind, name, stackName: guessed, oneShots: job ?? [] });
   const { stack, variables, envFile, objection } = subject;
   const stackName = runbook ? guessed : stack.name;
-  const own = join(project, 'drills', `${stackName}.drill.yml`);
+  const own = join(project, 'drills', `${stackName}${job ? '-job' : ''}.drill.yml`);
   const isBeside = runbook !== undefined && name === undefined && (await isOtherDrill(own));
   const file = isBeside ? join(project, 'drills', `${stackName}-runbook.drill.yml`) : own;
   if (existsSync(file) && !force && !countsOnly)
@@ -104,7 +106,7 @@ export async function initDrill(
       )
     : await proposeForProject(
         subject,
-        { paths, base, look, isNamed: name !== undefined, mayBeProject: kind === undefined },
+        { paths, base, look, isNamed: name !== undefined, mayBeProject: kind === undefined, job },
         choices,
       );
   if (!countsOnly) {
@@ -124,6 +126,8 @@ export async function initDrill(
     isEmpty: restored === 0,
     counts,
     notes,
+    /** The services that seem to make backups. */
+    sidecars: stack.services.flatMap((one) => (one.backsUp === undefined ? [] : one.name)),
   };
 }
 

@@ -15,7 +15,7 @@ const profilesOf = ({ name }: ServiceFacts, { project }: StackFacts): string[] =
 /** Whether the project names profiles, and nothing has selected one. */
 export const hasUnselectedProfiles = (stack: StackFacts): boolean =>
   stack.project !== undefined &&
-  stack.services.every((service) => profilesOf(service, stack).length === 0) &&
+  stack.services.every((service) => service.replicas === 0 || profilesOf(service, stack).length === 0) &&
   stack.files.some((file) => /\bprofiles["']?\s*:/.test(readTextSync(hereOf(stack, file))));
 
 const [WITH_DATA, NONE] = ['with-data', 'none'];

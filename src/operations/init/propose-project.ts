@@ -4,6 +4,7 @@ import type { StackFacts } from '../../project/compose/facts.ts';
 import type { Sources } from '../../pipeline/locate/search/sources.ts';
 import type { Choices } from './choices.ts';
 import { proposeCopies } from './copy-entries.ts';
+import { proposeJobDrill } from './job/propose-job.ts';
 import { ALL_PROFILES, chooseProfiles } from './profiles.ts';
 import { proposeDrill } from './propose.ts';
 import type { Subject } from './read-subject.ts';
@@ -17,12 +18,14 @@ interface ProjectOptions {
   readonly look: (stack: StackFacts) => Promise<Sources | undefined>;
   readonly isNamed: boolean;
   readonly mayBeProject: boolean;
+  /** Set for a drill of the backup job: its scripts and services. */
+  readonly job: readonly string[] | undefined;
 }
 
 /** Asks until no question is left, if somebody can be asked. */
 export async function proposeForProject(
   subject: Subject,
-  { paths, base, look, ...options }: ProjectOptions,
+  { paths, base, look, job, ...options }: ProjectOptions,
   choices: Choices,
 ) {
   const fromDrill = (path: string): string => relative(base, path);
@@ -50,11 +53,10 @@ export async function proposeForProject(
     const profiles = all && chooseProfiles(all.stack, all.stored, choices);
     const { stack, ...found } = await withProfiles(profiles?.value);
     const values = profiles?.entry ? [profiles.entry] : [];
-    const proposal = await proposeDrill(
-      stack,
-      { ...options, ...found, files: paths.map(fromDrill), envFile, values },
-      choices,
-    );
+    const facts = { ...options, ...found, files: paths.map(fromDrill), envFile, values };
+    const proposal = await (job
+      ? proposeJobDrill(stack, { ...facts, job, base }, choices)
+      : proposeDrill(stack, facts, choices));
     return { ...proposal, notes: [...proposal.outside, ...proposal.notes] };
   });
 }

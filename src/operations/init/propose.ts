@@ -12,7 +12,7 @@ import { amongOthers, type Member, type ProjectEntries, proposeEntries } from '.
 const OTHER_STACK = 'TODO-stack';
 const OTHER_VOLUME = 'TODO-volume';
 
-interface ProposeOptions extends Omit<Member, 'stack'> {
+export interface ProposeOptions extends Omit<Member, 'stack'> {
   /** Has values for variables; undefined if there is none. Of several, later ones win. */
   readonly envFile: string | readonly string[] | undefined;
   /** Those of the compose files; in `stack`, a placeholder stands for each that has no value. */
@@ -142,7 +142,7 @@ function askForOtherStack(
   return `the stack with the service ${host} in the network ${network}: ${user} keeps its data there`;
 }
 
-function addSubject(
+export function addSubject(
   text: DrillText,
   members: readonly Member[],
   { isNamed, mayBeProject }: ProposeOptions,
@@ -164,7 +164,7 @@ function addSubject(
     text.addAlternative({ name: 'compose', value: asProject }, 'instead of stack, for `docker compose`');
 }
 
-function addVariables(
+export function addVariables(
   text: DrillText,
   stack: StackFacts,
   { envFile, variables = stack.variables, values = [] }: ProposeOptions,
@@ -180,14 +180,15 @@ function addVariables(
       ...values,
       ...unset.map((name) => ({ name, value: 'TODO-value', todo: todoOf(name) })),
     ]);
+  const missing = unset.length > 0 ? `add ${unset.join(', ')} to it` : undefined;
   if (files.length === 1 && values.length === 0)
     return text.add({
       name: 'env',
       value: files[0],
-      todo: unset.length > 0 ? `add ${unset.join(', ')} to it` : undefined,
+      todo: missing,
     });
   text.addAll('env', [
-    ...files.map((value) => ({ value })),
+    ...files.map((value) => ({ value, todo: value === files.at(-1) ? missing : undefined })),
     ...values.map(({ name = '', value, ...rest }) => ({ ...rest, value: { [name]: value } })),
   ]);
 }

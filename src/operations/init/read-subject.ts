@@ -28,20 +28,22 @@ export interface SubjectOptions {
   readonly name: string | undefined;
   /** Of a stack, whose files don't say it. */
   readonly stackName: string;
+  /** Services to read even if their profile is inactive. */
+  readonly oneShots?: readonly string[];
 }
 
 /** @param paths absolute @throws DrillError `usage` for a file that can't be read, and `compose-refuses` */
 export async function readSubject(
   paths: readonly string[],
-  { kind, name, stackName }: SubjectOptions,
+  { kind, name, stackName, oneShots = [] }: SubjectOptions,
 ): Promise<Subject> {
   const isFolder = statSync(paths[0] ?? '', { throwIfNoEntry: false })?.isDirectory() === true;
-  if (kind === 'project' || (isFolder && kind === undefined)) return asProject(paths, name);
+  if (kind === 'project' || (isFolder && kind === undefined)) return asProject(paths, { name, oneShots });
   const subject = await asStack(paths, stackName);
   const objection = kind === undefined ? findObjection(subject.stack) : undefined;
   if (!objection) return subject;
   try {
-    return { ...(await asProject(paths, name)), objection };
+    return { ...(await asProject(paths, { name, oneShots })), objection };
   } catch (error) {
     // A field that neither knows is a mistake, of which the stack has the line.
     if (error instanceof DrillError && /: validating /.test(error.message)) return subject;
@@ -80,19 +82,21 @@ async function asStack(paths: readonly string[], name: string): Promise<Subject>
 
 async function asProject(
   paths: readonly string[],
-  name: string | undefined,
+  { name, oneShots }: { readonly name: string | undefined; readonly oneShots: readonly string[] },
   env: Variables = {},
 ): Promise<Subject> {
   const named = paths.length === 1 ? (paths[0] ?? '') : paths;
-  const unset = await readComposeProject(named, env, name);
+  const unset = await readComposeProject(named, env, name, { oneShots });
   const { variables } = unset;
   // A placeholder is no port and no time.
   const stack =
     variables.length === 0
       ? unset
-      : await readComposeProject(named, { ...env, ...placeholdersOf(variables) }, name).catch(() => unset);
+      : await readComposeProject(named, { ...env, ...placeholdersOf(variables) }, name, { oneShots }).catch(
+          () => unset,
+        );
   const withProfiles = (profiles: string): Promise<Subject> =>
-    asProject(paths, name, { COMPOSE_PROFILES: profiles });
+    asProject(paths, { name, oneShots }, { COMPOSE_PROFILES: profiles });
   return {
     stack,
     variables,

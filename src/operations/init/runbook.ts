@@ -21,7 +21,7 @@ import { isBackup } from './read-script.ts';
 
 const SECRET = /pass(?:word|phrase|wd)?|secret|token|key|credential|\.env$/i;
 
-const isSecret = (path: string): boolean => SECRET.test(path) && !isBackup(path);
+export const isSecretPath = (path: string): boolean => SECRET.test(path) && !isBackup(path);
 
 /** Returns the folders on the manager in which a service has the backup, and that the runbook names as the service has them. */
 const mountedBackups = ({ place, whole }: FoundRunbook, { services }: StackFacts): string[] =>
@@ -57,7 +57,7 @@ function proposeBrought(
   base: string,
 ): Entry[] {
   const near = (path: string): string => relative(base, path) || '.';
-  const secrets = others.filter(isSecret);
+  const secrets = others.filter(isSecretPath);
   const packages = findPackages(runbook.script);
   const placed = [
     ...[...Object.entries(place), ...mountedBeside(place, services, dirname(base))].map(
@@ -135,7 +135,7 @@ export async function proposeRunbookDrill(
   const typed = proposeArguments(found.runbook, sources, choices);
   const fetched = findFetched(found.runbook.script, await readSettings(Object.values(found.place)));
   const read = found.others.filter(
-    (path) => !isSecret(path) && !fetched.some(({ address }) => address === path),
+    (path) => !isSecretPath(path) && !fetched.some(({ address }) => address === path),
   );
   const looked = { paths: [...typed.paths, ...read, ...mountedBackups(found, stack)], fetched };
   text.addAll('restore', proposeBackupEntries(looked, stack, sources, choices));

@@ -28,6 +28,19 @@ export interface Call {
   /** The working directory, as far as `cd` with a known path says. */
   readonly folder: string;
   readonly isInFunction: boolean;
+  /** The call whose output it reads through `|`. */
+  readonly pipedFrom?: Call | undefined;
+  /** The absolute path of the script that it runs or sources, if `include` has its text. */
+  readonly included?: string | undefined;
+  /** The included script that has this call. */
+  readonly within?: string | undefined;
+}
+
+export interface CallOptions {
+  /** The variables with which it starts. */
+  readonly values?: Readonly<Record<string, string>>;
+  /** Returns the text of a script that it runs or sources. The calls of that script then follow the call. */
+  readonly include?: (path: string) => string | undefined;
 }
 
 const UNKNOWN = '$?';
@@ -37,8 +50,8 @@ export const isPython = (script: string): boolean =>
   /^(?:import \w+|from [\w.]+ import )/m.test(script) && !/^#!.*sh\b/.test(script);
 
 /** @param start the working directory in which it begins @returns them in the order of the text */
-export function listCalls(script: string, start = OWN_FOLDER): Call[] {
-  const reader = new CallReader(start);
+export function listCalls(script: string, start = OWN_FOLDER, options: CallOptions = {}): Call[] {
+  const reader = new CallReader(start, options);
   reader.read(isPython(script) ? stringsByLine(script) : script);
   return reader.calls;
 }
@@ -72,22 +85,51 @@ class CallReader {
     ['HOME', '/root'],
     ['0', OWN_SCRIPT],
   ]);
+  readonly #include: CallOptions['include'];
   #folder: string;
 
-  constructor(start: string) {
+  constructor(start: string, { values = {}, include }: CallOptions) {
     this.#folder = start;
+    this.#include = include;
+    for (const [name, value] of Object.entries(values)) this.#values.set(name, value);
   }
 
   /** @param outer the command that hands this text to another shell */
   read(text: string, outer?: Call, depth = 0): void {
     const script = new ShellScript(text);
+    const calls = new Map<unknown, Call>();
     for (const located of script.all('Command')) {
-      const call = this.#toCall(located, outer);
+      const own = this.#toCall(located, outer);
+      const path = depth < DEEPEST_SHELL ? scriptPathIn(own) : undefined;
+      const included = path === undefined ? undefined : this.#include?.(path);
+      const call = {
+        ...own,
+        pipedFrom: calls.get(commandBefore(located)),
+        included: included === undefined ? undefined : path,
+        within: outer?.included ?? outer?.within,
+      };
+      calls.set(located.node, call);
       this.calls.push(call);
       this.#remember(call, located);
-      const inner = depth < DEEPEST_SHELL ? scriptIn(call) : undefined;
-      if (inner !== undefined) this.read(inner, call, depth + 1);
+      const inner = included ?? (depth < DEEPEST_SHELL ? scriptIn(call) : undefined);
+      if (inner !== undefined) this.#readInner(inner, call, depth + 1);
     }
+  }
+
+  /** A script that is run, and not sourced, has its own `$0` and arguments. */
+  #readInner(text: string, call: Call, depth: number): void {
+    const { included, program, words } = call;
+    if (included === undefined || SOURCES.test(program)) return this.read(text, call, depth);
+    const args = words.slice(words.findIndex((word) => posix.resolve(call.folder, word) === included) + 1);
+    const inner = new CallReader(this.#folder, {
+      values: {
+        ...Object.fromEntries([...this.#values].filter(([name]) => !/^\d/.test(name))),
+        ...Object.fromEntries([included, ...args].entries()),
+      },
+      ...(this.#include && { include: this.#include }),
+    });
+    inner.read(text, call, depth);
+    this.calls.push(...inner.calls);
   }
 
   #toCall(located: Located<Command>, outer: Call | undefined): Call {
@@ -198,6 +240,23 @@ function withoutWrappers(words: readonly string[]): readonly string[] {
       index > 0 && !/^-|^\w+=|^\d+[smh]?$/.test(word) && !/^-[ug]$/.test(words[index - 1] ?? ''),
   );
   return start < 0 ? words : withoutWrappers(words.slice(start));
+}
+
+export const SOURCES = /^(?:source|\.)$/;
+
+/** Returns the path of the file that it would run as a script. */
+function scriptPathIn({ program, words, folder }: Call): string | undefined {
+  const isShell = SOURCES.test(program) || /^(?:ba|da)?sh$/.test(program);
+  if (isShell && words.some((word) => /^-[a-z]*c$/.test(word))) return undefined;
+  const word = isShell ? words.find((one, at) => at > 0 && !one.startsWith('-')) : words[0];
+  return word !== undefined && (isShell || word.includes('/')) ? posix.resolve(folder, word) : undefined;
+}
+
+/** Returns the command that pipes into this one. */
+function commandBefore(located: Located<Command>): unknown {
+  const pipeline = enclosing(located, 'Pipeline');
+  const commands: readonly unknown[] = pipeline?.commands ?? [];
+  return commands[commands.indexOf(located.node) - 1];
 }
 
 /** Returns the commands that it hands to another shell on the same machine. */

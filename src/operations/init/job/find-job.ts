@@ -1,0 +1,114 @@
+// Finds what `--job` names, a script or a service, and reads the commands that it runs.
+import { statSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { usage } from '../../../support/errors.ts';
+import { readTextSync } from '../../../support/read-text.ts';
+import { allNamed } from '../../../project/compose/by-name.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
+import { type Call, listCalls } from '../../../pipeline/scripts/calls.ts';
+import { findStartFolder, foldersUpTo } from '../../../pipeline/scripts/start-folder.ts';
+import { findPackages } from '../fetched.ts';
+import { findRunbook } from '../find-runbook.ts';
+import { Choices } from '../choices.ts';
+import type { Entry } from '../drill-text.ts';
+import { isSecretPath } from '../runbook.ts';
+import { findJobCommands, listCallsIn, mountedFilesOf, readIfText } from './service-commands.ts';
+
+export interface JobStep {
+  /** Undefined for a script on the manager. */
+  readonly service: ServiceFacts | undefined;
+  readonly calls: readonly Call[];
+  /** The files of this machine that a script on the manager runs or sources. */
+  readonly sourced: readonly string[];
+  /** The keys of its `place`. */
+  readonly placed: readonly string[];
+  /** Its value in `backup`. */
+  readonly entry: Entry;
+}
+
+interface Context {
+  readonly stack: StackFacts;
+  /** The project's directory. */
+  readonly project: string;
+  /** The directory of the drill file. */
+  readonly base: string;
+}
+
+/** A script that a service mounts runs in that service. @throws DrillError `usage` */
+export async function findJobStep(named: string, context: Context): Promise<JobStep> {
+  const { stack } = context;
+  const [service] = allNamed(stack.services, named);
+  if (service) return inService(service, stack);
+  const file = resolve(named);
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
+    throw usage(
+      `--job ${named}: neither a file nor a service of ${stack.name}`,
+      `Name the backup script, or one of these services: ${stack.services.map(({ name }) => name).join(', ')}.`,
+    );
+  for (const one of stack.services) {
+    // The application may mount the whole project, and with it a script for the host.
+    const isOwn = (directory: string): boolean =>
+      one.backsUp !== undefined && !stack.files.some((path) => isWithin(path, directory));
+    const mount = mountedFilesOf(one, stack).find(
+      ({ source }) => source === file || (isWithin(file, source) && isOwn(source)),
+    );
+    if (mount) return inService(one, stack, join(mount.target, relative(mount.source, file)));
+  }
+  return await onManager(file, context);
+}
+
+/** @param script its path in the container, if the user has named it */
+function inService(service: ServiceFacts, stack: StackFacts, script?: string): JobStep {
+  const { name } = service;
+  const own = { service, calls: listCallsIn(service, stack), sourced: [], placed: [] };
+  if (isOneShot(service) && (script === undefined || own.calls.some(({ included }) => included === script)))
+    return { ...own, entry: { value: { in: name } } };
+  const { commands, isPartial } = findJobCommands(service, stack, script);
+  const [command] = commands;
+  if (command !== undefined && commands.length === 1 && !isPartial)
+    return { ...own, calls: listCallsIn(service, stack, command), entry: { value: { in: name, command } } };
+  const advice =
+    command === undefined
+      ? 'If it is part of a loop, move it to a script of its own, so that the drill runs no copy of it'
+      : `Candidates${isPartial ? ', without their arguments' : ''}: ${commands.join(', ')}`;
+  const todo = `the command that makes one backup in ${name} and exits, as in its crontab. ${advice}`;
+  return { ...own, entry: { value: { in: name, command: 'TODO-command' }, todo } };
+}
+
+async function onManager(file: string, { stack, project, base }: Context): Promise<JobStep> {
+  const text = readTextSync(file);
+  const found = await findRunbook(file, project, stack.files, new Choices());
+  // The drill copies the project to the path that it has here. The script may expect it at another one.
+  const placed = Object.entries(found.place).filter(([path]) => text.includes(path));
+  const here = (path: string): string | undefined => {
+    const [there = '/', from = '/'] = placed.find(([one]) => isWithin(path, one)) ?? [];
+    const local = join(from, relative(there, path));
+    return isWithin(local, project) ? local : undefined;
+  };
+  const start = findStartFolder(text, foldersUpTo(dirname(file), project)) ?? dirname(file);
+  const calls = listCalls(text, start, { values: { 0: file }, include: (path) => readIfText(here(path)) });
+  const secrets = found.others.filter((path) => isSecretPath(path) && !path.startsWith('/run/secrets/'));
+  const place = [
+    ...placed.map(([path, from]) => [path, relative(base, from) || '.']),
+    ...secrets.map((path) => [path, 'TODO-file']),
+  ];
+  const pulls = found.script.images.filter((image) => !stack.services.some((one) => one.image === image));
+  const packages = findPackages(text);
+  return {
+    service: undefined,
+    calls,
+    placed: place.map(([path = '']) => path),
+    sourced: calls.flatMap(({ included }) => (included === undefined ? [] : (here(included) ?? []))),
+    entry: {
+      value: {
+        run: relative(base, file),
+        ...(place.length > 0 && { place: Object.fromEntries(place) }),
+        ...(pulls.length > 0 && { pulls }),
+        ...(packages.length > 0 && { packages }),
+      },
+      todo: secrets.length > 0 ? 'a file of the project with test values, to be put at that path' : undefined,
+    },
+  };
+}

@@ -1,0 +1,171 @@
+// Follows each dump and volume through the commands of a backup job, to learn where its backup will have them.
+import { posix, relative } from 'node:path';
+import { isTar } from '../../../support/file-extensions.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { parseAddress } from '../../../project/drill-file/address.ts';
+import { type DataPlace, findData } from '../../../project/mounts/data.ts';
+import { readArchive } from '../../../pipeline/locate/search/archive.ts';
+import { primariesOf } from '../../../pipeline/locate/search/dump-jobs.ts';
+import type { Sources } from '../../../pipeline/locate/search/sources.ts';
+import type { Transfer } from './command.ts';
+import type { JobStep } from './find-job.ts';
+import {
+  dumpLocation,
+  isInside,
+  isTemporary,
+  type Location,
+  placeLocation,
+  splitRepository,
+} from './locations.ts';
+import { readTransfers } from './transfers.ts';
+import { View } from './view.ts';
+
+export interface Store {
+  /** Its field in `from`. */
+  readonly field: string;
+  readonly at: Location;
+}
+
+interface Saved {
+  readonly store: Store;
+  /** In the store, with `*` for what changes from night to night. */
+  readonly path: string;
+}
+
+export interface JobSources {
+  readonly sources: Sources;
+  /** That of `sources.from` first. Empty if the job does not show where it writes. */
+  readonly stores: readonly Store[];
+  /** Returns the `from` of a path that is in another store than the first. */
+  readonly ownFrom: (path: string) => object | undefined;
+}
+
+const UNKNOWN =
+  'where the job writes: a path, a volume, `user@host:/path` or `s3://bucket`. For a repository, write `restic` or `borg` instead of `directory`';
+
+/** @param base the directory of the drill file */
+export function readJobSources(steps: readonly JobStep[], stack: StackFacts, base: string): JobSources {
+  const transfers = steps.flatMap(({ calls, service }) =>
+    readTransfers(calls, View.of(service, stack), stack),
+  );
+  const places = findData(stack).filter(({ role }) => role === 'data');
+  const origins = [
+    ...primariesOf(stack).flatMap((server) => [dumpLocation(server, 'data'), dumpLocation(server, 'roles')]),
+    ...places.map((place) => placeLocation(place, stack)),
+  ];
+  const followed = splitStores(new Map(origins.map((origin) => [origin, follow(origin, transfers)])));
+  const saved = [...followed.values()].some(({ length }) => length > 0)
+    ? followed
+    : readSidecars(steps, places, stack);
+  const stores = [...new Map([...saved.values()].flat().map(({ store }) => [store.at, store])).values()];
+  const [first] = stores;
+  const toFrom = ({ field, at }: Store): object => ({ [field]: inDrill(at, stack, base) });
+  const ownFrom = (path: string): object | undefined => {
+    const own = [...saved.values()].flat().find((one) => one.path === path.replace(/(?<=.)\/$/, ''));
+    return own && own.store.at !== first?.at ? toFrom(own.store) : undefined;
+  };
+  const dumpsOf = (server: ServiceFacts): Saved[] => saved.get(dumpLocation(server, 'data')) ?? [];
+  const from = first ? toFrom(first) : { directory: 'TODO-address' };
+  const sources: Sources = {
+    from,
+    todo: JSON.stringify(from).includes('TODO-') ? UNKNOWN : undefined,
+    missing: 'the commands of the job do not show that it saves this',
+    dumps: [],
+    dumpOf(server, chosen) {
+      const [only, another] = dumpsOf(server).filter(({ path }) => chosen === undefined || path === chosen);
+      const roles = saved.get(dumpLocation(server, 'roles'))?.[0]?.path;
+      return only && !another ? { pattern: only.path, roles } : undefined;
+    },
+    dumpsFor: (server) => dumpsOf(server).map(({ path }) => ({ value: path })),
+    folderOf(place) {
+      const path = saved.get(placeLocation(place, stack))?.at(-1)?.path;
+      // With the slash, a drill does not ask whether a directory in the tar was meant.
+      return path !== undefined && isTar(path) ? `${path}/` : path;
+    },
+    ...(first && { has: () => true }),
+  };
+  return { sources, stores, ownFrom };
+}
+
+/** Returns where the data is when the job has ended: once for each command that reads it from its origin. */
+function follow(origin: Location, transfers: readonly Transfer[]): Location[] {
+  const isLocal = (location: Location): boolean => /^(?:\/|@volume)/.test(location);
+  const ends = transfers.flatMap((first, index) => {
+    if (!isInside(origin, first.source)) return [];
+    let copies = [first.target + origin.slice(first.source.length)];
+    for (const { source, target, isMove } of transfers.slice(index + 1)) {
+      const taken = copies.filter((one) => isInside(one, source));
+      const left = isMove ? copies.filter((one) => !taken.includes(one)) : copies;
+      // A script that copies a directory into itself would double them each time.
+      copies = [...left, ...taken.slice(-1).map((one) => target + one.slice(source.length))];
+    }
+    const kept = copies.filter((one) => !isTemporary(one));
+    return kept.findLast((one) => !isLocal(one)) ?? kept.at(-1) ?? [];
+  });
+  return [...new Set(ends)];
+}
+
+/** `$?` and `$NAME` stand for what only a run would tell. */
+const asPattern = (path: string): string => path.replaceAll(/(?:\$(?:\?|\w+))+/g, '*');
+
+/** A directory is the outermost one with a fixed name that has a file of the backup. */
+function splitStores(ends: ReadonlyMap<Location, readonly Location[]>): Map<Location, Saved[]> {
+  const directoryOf = (location: Location): Location => {
+    const fixed = location.slice(0, location.includes('$') ? location.indexOf('$') : undefined);
+    const [, beforeTar = fixed] = /^(.*?\.(?:tar|tgz)\b)/.exec(fixed) ?? [];
+    const parent = beforeTar.slice(0, Math.max(beforeTar.lastIndexOf('/'), 0));
+    return parseAddress(parent) || parent.startsWith('@volume/') ? parent : location;
+  };
+  const directories = [...ends.values()]
+    .flat()
+    .map(directoryOf)
+    .sort((a, b) => a.length - b.length);
+  const split = (location: Location): Saved => {
+    const { tool, at, path } = splitRepository(location) ?? {};
+    if (tool && at && path) return { store: { field: tool, at }, path: asPattern(path) };
+    const directory = directories.find((one) => isInside(location, one)) ?? location;
+    return {
+      store: { field: 'directory', at: directory },
+      path: asPattern(location.slice(directory.length) || '/'),
+    };
+  };
+  return new Map([...ends].map(([origin, all]) => [origin, all.map(split)]));
+}
+
+/** For an image that has its own backup script, the compose file may still show where it writes. */
+function readSidecars(
+  steps: readonly JobStep[],
+  places: readonly DataPlace[],
+  stack: StackFacts,
+): Map<Location, Saved[]> {
+  const own = steps.flatMap(({ service }) => service ?? []);
+  const services = stack.services.filter((one) => own.includes(one) || one.backsUp === undefined);
+  const archive = readArchive({ ...stack, services });
+  const toStore = (from: object): Store => {
+    const [[field, at] = ['', '']] = Object.entries(from) as [string, string][];
+    return { field, at };
+  };
+  const dumps = primariesOf(stack).map((server): [Location, Saved[]] => {
+    const { pattern, from = archive.from } = archive.dumpOf(server) ?? {};
+    return [
+      dumpLocation(server, 'data'),
+      pattern ? [{ store: toStore(from), path: posix.join('/', pattern) }] : [],
+    ];
+  });
+  const files = places.map((place): [Location, Saved[]] => {
+    // Without a service that copies files, `folderOf` only assumes a backup of the whole host.
+    const path = archive.missing === undefined ? undefined : archive.folderOf(place);
+    return [placeLocation(place, stack), path ? [{ store: toStore(archive.from), path }] : []];
+  });
+  return new Map([...dumps, ...files]);
+}
+
+/** Returns the address as `from` has it. One with a password, or that the lab can't serve, is left to the user. */
+function inDrill(at: Location, stack: StackFacts, base: string): string {
+  for (const { name } of stack.volumes) {
+    const root = placeLocation({ kind: 'volume', name }, stack);
+    if (isInside(at, root)) return name + at.slice(root.length);
+  }
+  if (/\$|TODO-/.test(at) || !parseAddress(at)) return 'TODO-address';
+  return at.startsWith('/') && isInside(at, posix.dirname(base)) ? relative(base, at) || '.' : at;
+}

@@ -1,0 +1,92 @@
+// Reads the commands that a service runs, with the scripts of the project that it mounts.
+import { statSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { commandLine } from '../../../support/program/shell.ts';
+import { readTextSync } from '../../../support/read-text.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { backupReason } from '../../../project/compose/roles.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import { type Call, listCalls, SOURCES } from '../../../pipeline/scripts/calls.ts';
+import { interpreterOf } from '../../../pipeline/scripts/interpreter.ts';
+
+/** Returns the bind mounts and configs of a service, with their paths on this machine, the innermost first. */
+export const mountedFilesOf = ({ mounts, objectMounts }: ServiceFacts, { configs }: StackFacts) =>
+  [
+    ...objectMounts.flatMap(({ kind, source, target }) => {
+      const file = kind === 'configs' ? configs.find(({ name }) => name === source)?.file : undefined;
+      return file === undefined ? [] : { source: file, target };
+    }),
+    ...mounts.filter(({ kind }) => kind === 'bind'),
+  ].sort((a, b) => b.target.length - a.target.length);
+
+/** Returns undefined for anything but a text file, such as a program or a socket. */
+export function readIfText(file: string | undefined): string | undefined {
+  try {
+    return file !== undefined && statSync(file).isFile() ? readTextSync(file) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param path in the container */
+export function readMounted(path: string, service: ServiceFacts, stack: StackFacts): string | undefined {
+  const mount = mountedFilesOf(service, stack).find(({ target }) => isWithin(path, target));
+  return readIfText(mount && join(mount.source, relative(mount.target, path)));
+}
+
+/** `run` has lost the quotes around the script of `[sh, -c, …]`, and Compose leaves `$$` in it. */
+export const ownCommandOf = ({ run }: ServiceFacts): string =>
+  run.replace(/^\s*\S*sh\s+-\w*c\s+(?=[^\s'"])/, '').replaceAll('$$', '$');
+
+export const listCallsIn = (
+  service: ServiceFacts,
+  stack: StackFacts,
+  command = ownCommandOf(service),
+): Call[] =>
+  listCalls(command, '/', {
+    values: service.environment,
+    include: (path) => readMounted(path, service, stack),
+  });
+
+/**
+ * Returns the commands that may make one backup in a sidecar that keeps running: the scripts that its own
+ * command calls, or else those that it mounts, for cron.
+ * @param script only this one, by its path in the container
+ * @returns `isPartial` if arguments were left out, since they may contain a password
+ */
+export function findJobCommands(
+  service: ServiceFacts,
+  stack: StackFacts,
+  script: string | undefined,
+): { readonly commands: readonly string[]; readonly isPartial: boolean } {
+  const own = listCallsIn(service, stack);
+  const [first, second] = own.filter(({ within }) => within === undefined);
+  // A script that is the whole command never ends: it is the loop, and not the job.
+  const loop = second === undefined ? first?.included : undefined;
+  const called = own.filter(
+    ({ included, within, program }) =>
+      included !== undefined &&
+      within === loop &&
+      !SOURCES.test(program) &&
+      (script ?? included) === included,
+  );
+  if (called.length > 0) {
+    const lengthOf = ({ words, program }: Call): number =>
+      /^(?:ba|da)?sh$/.test(program) ? words.findIndex((word, at) => at > 0 && !word.startsWith('-')) + 1 : 1;
+    return {
+      commands: [...new Set(called.map((call) => commandLine(call.words.slice(0, lengthOf(call)))))],
+      isPartial: called.some((call) => call.words.length > lengthOf(call)),
+    };
+  }
+  const hasJobInline = backupReason('', { ...service, image: '', environment: {} }) !== undefined;
+  const mounted = hasJobInline ? [] : mountedFilesOf(service, stack).map(({ target }) => target);
+  const commands = (script === undefined ? mounted : [script]).flatMap((path) => {
+    const text = readMounted(path, service, stack);
+    const isScript = path === script || text?.startsWith('#!') === true || path.endsWith('.sh');
+    // The file may lack the permission to be executed.
+    return text !== undefined && isScript && path !== loop
+      ? commandLine([...interpreterOf(basename(path), text, 'sh'), path])
+      : [];
+  });
+  return { commands, isPartial: false };
+}

@@ -1,0 +1,90 @@
+// Proposes the test values of a backup job drill: passwords, external secrets, and where the repository's password is.
+import { dirname, relative, resolve } from 'node:path';
+import { readTextSync } from '../../../support/read-text.ts';
+import type { ObjectFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import {
+  PASSWORD_VARIABLES,
+  passwordFileIn,
+  type RepositoryTool,
+} from '../../../pipeline/backup/storage/password.ts';
+import { type Call, optionOf } from '../../../pipeline/scripts/calls.ts';
+import type { Entry } from '../drill-text.ts';
+import type { JobStep } from './find-job.ts';
+
+/** One value for all, so that a client and its server agree on it under different names. */
+export const TEST_PASSWORD = 'only-for-tests';
+
+/** Any text can be a password. A key or a token may need a format. */
+export const isPassword = (name: string): boolean =>
+  /pass(?:word|wd|phrase)?(?:$|[-_.])|(?:^|[-_])pwd?$/i.test(name) && !name.endsWith('_FILE');
+
+export function proposeExternals(objects: readonly ObjectFacts[], { services }: StackFacts): Entry[] {
+  const isReadAsPassword = ({ name }: ObjectFacts): boolean =>
+    services.some(({ environment, objectMounts }) =>
+      Object.entries(environment).some(
+        ([variable, path]) =>
+          isPassword(variable.replace(/_FILE$/, '')) &&
+          objectMounts.some(({ source, target }) => source === name && target === path),
+      ),
+    );
+  const todo = `a test value, never production's; or { file: … }. Every password here is ${TEST_PASSWORD}`;
+  return objects
+    .filter(({ isExternal }) => isExternal)
+    .map((one) =>
+      isPassword(one.name) || isReadAsPassword(one)
+        ? { name: one.fullName, value: { value: TEST_PASSWORD } }
+        : { name: one.fullName, value: { value: 'TODO-value' }, todo },
+    );
+}
+
+/**
+ * Returns what the drill needs to find the repository's password: the `env` of `from`, or a line of its own
+ * `env`. It needs neither if the compose file has the password.
+ * @param base the directory of the drill file
+ */
+export function proposePassword(
+  steps: readonly JobStep[],
+  tool: RepositoryTool,
+  base: string,
+): { readonly envFile?: string; readonly variable?: Entry } {
+  const { password, command } = PASSWORD_VARIABLES[tool];
+  const isInService = ({ service }: JobStep): boolean =>
+    service !== undefined &&
+    (password in service.environment || passwordFileIn(service.environment, tool) !== undefined);
+  if (steps.some(isInService)) return {};
+  const setsIt = new RegExp(String.raw`^(?:export\s+)?${password}=[^$\n]*$`, 'm');
+  const file = steps
+    .flatMap(({ sourced }) => sourced)
+    .find((one) => !one.endsWith('.sh') && setsIt.test(readTextSync(one)));
+  if (file !== undefined) return { envFile: relative(base, file) };
+
+  const calls = steps.flatMap((step) => step.calls);
+  const path = findPasswordFile(calls, tool);
+  if (path !== undefined) {
+    const value = isWithin(path, dirname(base)) ? relative(base, path) : path;
+    return {
+      variable:
+        tool === 'restic' ? { name: `${password}_FILE`, value } : { name: command, value: `cat ${value}` },
+    };
+  }
+  const isInPlaced = steps.some(({ placed }) => placed.some((one) => one.endsWith('.env')));
+  const isAssigned = calls.some(({ assignments }) => assignments.some(({ name }) => name === password));
+  // Without a passphrase, borg does not encrypt.
+  if (isInPlaced || (tool === 'borg' && !isAssigned)) return {};
+  const todo = 'the test password with which the job opens its repository';
+  return { variable: { name: password, value: 'TODO-password', todo } };
+}
+
+function findPasswordFile(calls: readonly Call[], tool: RepositoryTool): string | undefined {
+  for (const [at, call] of calls.entries()) {
+    const values = Object.fromEntries(call.assignments.map(({ name, value }) => [name, value]));
+    const next = calls[at + 1];
+    // `RESTIC_PASSWORD=$(cat file)`
+    const isRead = values[PASSWORD_VARIABLES[tool].password] === '$?' && next?.program === 'cat';
+    const [option] = call.program === 'restic' ? optionOf(call, '-p', '--password-file') : [];
+    const path = option ?? passwordFileIn(values, tool) ?? (isRead ? next.words[1] : undefined);
+    if (path !== undefined && !path.includes('$')) return resolve(call.folder, path);
+  }
+  return undefined;
+}
