@@ -67,14 +67,15 @@ test('the drill does not start until each of these lines is filled in, except fo
 });
 
 test('mentions --job only for a stack with a backup sidecar, and writes that drill beside the other', async () => {
-  await write('web.yml', 'services: { web: { image: web } }');
-  expect((await init('web.yml')).stdout).not.toContain('--job');
-  const [, words = ''] =
-    / init (deploy\/shop\.yml --job \S+)`/.exec((await init('deploy/shop.yml')).stdout) ?? [];
+  expect((await init('deploy/shop.yml')).stdout).not.toContain('--job');
+  await write('deploy/backup.yml', 'services: { backup: { image: restic/restic } }');
+  const first = await init('deploy/shop.yml', 'deploy/backup.yml', '--force');
+  const [, words = ''] = / init (.* --job backup)`/.exec(first.stdout) ?? [];
+  const stored = await read('drills/shop.drill.yml');
   const { exitCode, stdout } = await init(...words.split(' '));
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^wrote drills\/shop-job\.drill\.yml\n[^]* run shop-job`/);
-  expect(await read('drills/shop.drill.yml')).toBe(DRILL);
+  expect(await read('drills/shop.drill.yml')).toBe(stored);
 });
 
 test('replaces a drill only when it is told to', async () => {
