@@ -10,7 +10,7 @@ const root = import.meta.dirname;
 const dist = join(root, 'dist');
 
 // In a fresh clone, `npm pack` is started before anything is installed.
-if (!existsSync(join(root, 'node_modules/typescript-7'))) await installDependencies(root, () => undefined);
+if (!existsSync(join(root, 'node_modules/typescript'))) await installDependencies(root, () => undefined);
 await updateDist();
 // Declarations of sources that are gone would stay.
 for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))

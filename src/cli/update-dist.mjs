@@ -60,7 +60,7 @@ export function compile(files, dist, options) {
   const compilerOptions = { outDir: dist, ...options };
   const settings = { extends: join(ROOT, 'tsconfig.build.json'), compilerOptions, include: [], files };
   writeFileSync(project, JSON.stringify(settings));
-  const tsc = [join(ROOT, 'node_modules/typescript-7/bin/tsc'), '--project', project];
+  const tsc = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--project', project];
   const { status, stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: ROOT });
   rmSync(project);
   if (status !== 0) throw new StartError(`cannot compile the sources in ${ROOT}:\n${stdout}${stderr}`.trim());

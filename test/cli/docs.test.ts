@@ -1,8 +1,10 @@
 // The code in the documentation: every TypeScript snippet that names its file compiles against the public entries.
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import ts from 'typescript';
-import { expect, test } from 'vitest';
+import { SyntaxKind } from 'typescript/ast';
+import { createFileSystemLayer } from 'typescript/fs';
+import { API, type Program, type Symbol, SymbolFlags } from 'typescript/sync';
+import { afterAll, expect, test } from 'vitest';
 import { snippetsOf, typeSnippet } from '../support/manual/snippets.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -14,47 +16,24 @@ const TYPED = [
   'docs/reference/disasters.md',
 ];
 
-const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), (path) => ts.sys.readFile(path)) as {
-  config: object;
-};
-const { options } = ts.parseJsonConfigFileContent(config, ts.sys, ROOT);
-
-/** Files of the repository are parsed and resolved once for all snippets. */
-const parsed = new Map<string, ts.SourceFile | undefined>();
-const resolved = ts.createModuleResolutionCache(ROOT, (name) => name, options);
+const api = new API();
+afterAll(() => api.close());
+const { options } = api.parseConfigFile(join(ROOT, 'tsconfig.json'));
 
 /** Returns a program of `paths`, with the snippets in place of the files on disk. */
-function createProgram(paths: string[], snippets: ReadonlyMap<string, string> = new Map()): ts.Program {
-  const disk = ts.createCompilerHost(options);
-  const host: ts.CompilerHost = {
-    ...disk,
-    fileExists: (name) => snippets.has(name) || disk.fileExists(name),
-    directoryExists: (name) => /\/step-\d+\b/.test(name) || ts.sys.directoryExists(name),
-    readFile: (name) => snippets.get(name) ?? disk.readFile(name),
-    getModuleResolutionCache: () => resolved,
-    resolveModuleNameLiterals: (names, from, _, __, file) =>
-      names.map((name) => {
-        const mode = ts.getModeForUsageLocation(file, name, options);
-        const cache = snippets.has(from) ? undefined : resolved;
-        return ts.resolveModuleName(name.text, from, options, host, cache, undefined, mode);
-      }),
-    getSourceFile(name, ...rest) {
-      const code = snippets.get(name);
-      if (code !== undefined) return ts.createSourceFile(name, code, ts.ScriptTarget.ESNext, true);
-      if (!parsed.has(name)) parsed.set(name, disk.getSourceFile(name, ...rest));
-      return parsed.get(name);
-    },
-  };
-  return ts.createProgram(paths, options, host);
+function createProgram(paths: string[], snippets: ReadonlyMap<string, string> = new Map()): Program {
+  const { operation } = api.createSnapshot({
+    fileSystem: createFileSystemLayer([...snippets]),
+    createPrograms: [{ rootFiles: paths, compilerOptions: options }],
+  });
+  return operation.createdPrograms[0];
 }
 
 const errorsIn = (path: string, snippets: ReadonlyMap<string, string>): string[] =>
   errorsOf(createProgram([path], snippets), path);
 
-function errorsOf(program: ts.Program, path: string): string[] {
-  const diagnostics = ts.getPreEmitDiagnostics(program, program.getSourceFile(path));
-  return diagnostics.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'));
-}
+const errorsOf = (program: Program, path: string): string[] =>
+  [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)].map(({ text }) => text);
 
 test('the TypeScript of the pages compiles against the public entries', { timeout: 120_000 }, () => {
   const files = new Map<string, string>();
@@ -133,18 +112,18 @@ test('a snippet with a wrong type does not compile', { timeout: 120_000 }, () =>
 function undocumentedIn(entry: string): string[] {
   const path = join(ROOT, entry);
   const program = createProgram([path]);
-  const checker = program.getTypeChecker();
-  const exportsOf = (symbol: ts.Symbol | undefined) =>
+  const { checker } = program.getProject();
+  const exportsOf = (symbol: Symbol | undefined) =>
     symbol === undefined
       ? []
       : checker.getExportsOfModule(symbol).map((exported) => ({
           name: exported.name,
-          target: exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported,
+          target: exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported,
         }));
   const source = program.getSourceFile(path);
   return exportsOf(source && checker.getSymbolAtLocation(source))
     .flatMap(({ name, target }) =>
-      target.declarations?.some(ts.isSourceFile)
+      target.declarations.some(({ kind }) => kind === SyntaxKind.SourceFile)
         ? exportsOf(target).map((member) => ({ ...member, name: `${name}.${member.name}` }))
         : [{ name, target }],
     )

@@ -11,6 +11,7 @@ export const SLOW: readonly string[] = [
   'cli/start',
   'cli/swarm',
   'cli/swarm-bundle',
+  'cli/tsconfig',
   'cli/typed-passwords',
   'cli/unhandled',
   'cli/usage',

@@ -62,7 +62,11 @@ async function checkTypes(files: readonly string[], cancelSignal: AbortSignal): 
   const marker = join(cacheDirectory(), 'types', keyOf(PACKAGE, PROJECT, files));
   if (await isUnchanged(marker)) return;
   const began = Date.now();
-  const output = await runProgram(process.execPath, [WORKER, ...files], { cancelSignal });
+  // The compiler is a child process of the worker.
+  const output = await runProgram(process.execPath, [WORKER, ...files], {
+    cancelSignal,
+    killDescendants: true,
+  });
   const checked = JSON.parse(output) as CheckedTypes;
   if (checked.errors.length > 0) throw wrongTypes(checked.errors);
   const changes = changesOf(checked.files);

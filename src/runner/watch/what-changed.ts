@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 import type { Drill } from '../../drill/plan.ts';
 import { type Part, PARTS } from '../../drill/parts.ts';
 import { sha256 } from '../../support/sha256.ts';
@@ -65,19 +66,25 @@ function splitDefinition(text: string): Sources {
 
 /** Code outside of the plan counts as a source of each part that uses it. */
 function splitModule(file: string, texts: ReadonlyMap<string, string>): Sources {
-  const source = ts.createSourceFile(file, texts.get(file) ?? '', ts.ScriptTarget.Latest, true);
-  const printer = ts.createPrinter({ removeComments: true });
-  const print = (node: ts.Node): string => printer.printNode(ts.EmitHint.Unspecified, node, source);
+  using api = new API();
+  const source = parse(api, file, texts.get(file) ?? '');
+  // The printer leaves out comments and normalizes spaces. It also normalizes escapes, which a template's tag can see.
+  const print = (node: ts.Node): string[] => [
+    api.printer.printNode(node),
+    ...nodesIn(node)
+      .filter(ts.isTaggedTemplateExpression)
+      .map(({ template }) => template.getText()),
+  ];
   const declared = new Map<string, ts.Node | string>();
   const parts: Record<Part, string[]> = { lab: [], recovery: [], checks: [] };
   for (const statement of source.statements) {
     const names = namesDeclaredBy(statement);
-    const text = ts.isImportDeclaration(statement) ? describeImport(file, statement, texts) : undefined;
+    const text = ts.isImportDeclaration(statement) ? describeImport(api, file, statement, texts) : undefined;
     for (const name of names) declared.set(name, text ?? statement);
-    if (names.length === 0 && !ts.isExportAssignment(statement)) parts.lab.push(print(statement));
+    if (names.length === 0 && !ts.isExportAssignment(statement)) parts.lab.push(...print(statement));
   }
   const collect = (node: ts.Node, into: string[], seen = new Set<string>()): void => {
-    into.push(print(node));
+    into.push(...print(node));
     for (const name of namesUsedBy(node)) {
       const used = declared.get(name);
       if (used === undefined || seen.has(name)) continue;
@@ -89,7 +96,8 @@ function splitModule(file: string, texts: ReadonlyMap<string, string>): Sources 
   const plans = findPlans(source, declared);
   for (const plan of plans)
     for (const property of plan.properties) {
-      const name = property.name && ts.isIdentifier(property.name) ? property.name.text : '';
+      const name =
+        !ts.isSpreadAssignment(property) && ts.isIdentifier(property.name) ? property.name.text : '';
       collect(property, parts[PART_OF[name] ?? 'lab']);
     }
   if (plans.length === 0) parts.lab.push(...texts.values());
@@ -100,23 +108,21 @@ function splitModule(file: string, texts: ReadonlyMap<string, string>): Sources 
   };
 }
 
+const parse = (api: API, file: string, text: string): ts.SourceFile =>
+  api.createSourceFile(file, text, { scriptKind: ts.ScriptKind.TS }).sourceFile;
+
 /** The plan is the last argument of `drill(…)` or `backupDrill(…)`, or a constant that is named there. */
 function findPlans(
   source: ts.SourceFile,
   declared: ReadonlyMap<string, ts.Node | string>,
 ): ts.ObjectLiteralExpression[] {
-  const plans: ts.ObjectLiteralExpression[] = [];
-  const visit = (node: ts.Node): void => {
-    if (ts.isCallExpression(node) && /^(?:drill|backupDrill)$/.test(node.expression.getText(source))) {
-      const plan = node.arguments.at(-1);
-      const named = plan && ts.isIdentifier(plan) ? declared.get(plan.text) : undefined;
-      const found = named && typeof named !== 'string' ? findLiteral(named) : plan;
-      if (found && ts.isObjectLiteralExpression(found)) plans.push(found);
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(source);
-  return plans;
+  return nodesIn(source).flatMap((node) => {
+    if (!ts.isCallExpression(node) || !/^(?:drill|backupDrill)$/.test(node.expression.getText())) return [];
+    const plan = node.arguments.at(-1);
+    const named = plan && ts.isIdentifier(plan) ? declared.get(plan.text) : undefined;
+    const found = named && typeof named !== 'string' ? findLiteral(named) : plan;
+    return found && ts.isObjectLiteralExpression(found) ? [found] : [];
+  });
 }
 
 function findLiteral(statement: ts.Node): ts.Expression | undefined {
@@ -134,18 +140,17 @@ function namesDeclaredBy(statement: ts.Statement): string[] {
   return name && ts.isIdentifier(name) ? [name.text] : [];
 }
 
-function namesUsedBy(node: ts.Node): string[] {
-  const names: string[] = [];
-  const visit = (one: ts.Node): void => {
-    if (ts.isIdentifier(one)) names.push(one.text);
-    ts.forEachChild(one, visit);
-  };
-  visit(node);
-  return names;
-}
+const namesUsedBy = (node: ts.Node): string[] =>
+  nodesIn(node)
+    .filter(ts.isIdentifier)
+    .map(({ text }) => text);
+
+/** Returns the node and all its descendants. */
+const nodesIn = (node: ts.Node): ts.Node[] => [node, ...[...node.childrenIter()].flatMap(nodesIn)];
 
 /** Returns the texts of a module of the project and of all that it imports; of a package, its name. */
 function describeImport(
+  api: API,
   from: string,
   { moduleSpecifier }: ts.ImportDeclaration,
   texts: ReadonlyMap<string, string>,
@@ -156,7 +161,6 @@ function describeImport(
   const text = texts.get(file);
   if (text === undefined || seen.has(file)) return name;
   seen.add(file);
-  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest);
-  const further = source.statements.filter(ts.isImportDeclaration);
-  return [text, ...further.map((one) => describeImport(file, one, texts, seen))].join('\n');
+  const further = parse(api, file, text).statements.filter(ts.isImportDeclaration);
+  return [text, ...further.map((one) => describeImport(api, file, one, texts, seen))].join('\n');
 }

@@ -1,5 +1,6 @@
 // The TypeScript in the pages of the manual, as a reader types it: whole files, and changes of them.
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 /** Of which drill a reader makes a copy, if a page changes a file that is not there yet. */
 const FIRST_DRILL = 'drills/shop.drill.ts';
@@ -26,16 +27,16 @@ export function typeSnippet(files: ReadonlyMap<string, string>, { path, place, c
   if (place === undefined) return code;
   const text = files.get(path) ?? files.get(FIRST_DRILL);
   if (text === undefined) throw new Error(`${path}: there is nothing to change`);
-  return place === 'above the drill' ? addStatements(text, code) : setFields(text, code);
+  using api = new API();
+  return place === 'above the drill' ? addStatements(api, text, code) : setFields(api, text, code);
 }
 
-const parse = (text: string): ts.SourceFile =>
-  ts.createSourceFile('drill.ts', text, ts.ScriptTarget.Latest, true);
+const parse = (api: API, text: string): ts.SourceFile => api.createSourceFile('drill.ts', text).sourceFile;
 
 /** Adds the code above the drill. A constant of the same name is replaced. */
-function addStatements(text: string, code: string): string {
-  const names = parse(code).statements.flatMap(namesOf);
-  const source = parse(text);
+function addStatements(api: API, text: string, code: string): string {
+  const names = parse(api, code).statements.flatMap(namesOf);
+  const source = parse(api, text);
   const old = source.statements.filter((one) => namesOf(one).some((name) => names.includes(name)));
   const at = old[0] ?? source.statements.find(ts.isExportAssignment);
   if (!at) throw new Error(`there is no drill in:\n${text}`);
@@ -48,10 +49,10 @@ const namesOf = (statement: ts.Statement): string[] =>
     : [];
 
 /** Sets fields of the drill: those that it has are replaced. */
-function setFields(text: string, code: string): string {
-  const fields = fieldsOf(parse(`drill('', {\n${code}});`));
+function setFields(api: API, text: string, code: string): string {
+  const fields = fieldsOf(parse(api, `drill('', {\n${code}});`));
   return [...fields].reduce((changed, [name, field]) => {
-    const present = fieldsOf(parse(changed));
+    const present = fieldsOf(parse(api, changed));
     const old = present.get(name) ?? [...present.values()].at(-1);
     if (!old) throw new Error(`there is no drill in:\n${changed}`);
     const from = present.has(name) ? old.getStart() : old.end;
@@ -68,8 +69,9 @@ function fieldsOf(source: ts.SourceFile): Map<string, ts.ObjectLiteralElementLik
       /^(?:drill|backupDrill)$/.test(node.expression.getText()) &&
       node.arguments.at(-1);
     if (plan && ts.isObjectLiteralExpression(plan))
-      for (const field of plan.properties) fields.set(field.name?.getText() ?? '', field);
-    else ts.forEachChild(node, visit);
+      for (const field of plan.properties)
+        fields.set(ts.isSpreadAssignment(field) ? '' : field.name.getText(), field);
+    else node.forEachChild(visit);
   };
   visit(source);
   return fields;

@@ -58,11 +58,33 @@ test.for([
   ['the seed', 'site.deploy(swarm)', 'site.deploy(swarm, {})', 'lab'],
   ['a constant of the backup', "archive = 'pictures'", "archive = 'all'", 'lab'],
   ['a comment', 'Counts them', 'Counts all', undefined],
+  ['a comment in a field', 'wanted)]', 'wanted /* or more */)]', undefined],
   ['the space between two words', 'const wanted = 100;', 'const wanted   =   100;\n', undefined],
 ] as const)('%s of a drill in TypeScript', async ([, from, to, part]) => {
   const before = await sourcesOf('site.drill.ts', { 'site.drill.ts': MODULE, ...HELPERS });
   const now = await sourcesOf('site.drill.ts', { 'site.drill.ts': MODULE.replace(from, to), ...HELPERS });
   expect(firstChanged(before, now)).toBe(part);
+});
+
+test.for([
+  ['a regular expression', '/a+/u', '/a+/v'],
+  ['a template', '`é${1}a`', '`é${1}b`'],
+  ['the escapes of a tagged template', 'String.raw`\\x41`', 'String.raw`A`'],
+  ['a string that looks like a comment', "'😀 // a'", "'😀 // b'"],
+  ['a unary operator', '-count.length', '+count.length'],
+  ['an optional call', 'count?.()', 'count()'],
+  ['the kind of a declaration', '() => { using a = b; }', '() => { const a = b; }'],
+] as const)('notices a change of %s', async ([, from, to]) => {
+  const sourcesWith = (value: string) =>
+    sourcesOf('site.drill.ts', { 'site.drill.ts': MODULE.replace('100', () => value), ...HELPERS });
+  expect(firstChanged(await sourcesWith(from), await sourcesWith(to))).toBe('checks');
+});
+
+test('follows an import through a module to a file that is not code', async () => {
+  const files = { 'site.drill.ts': MODULE, 'pictures.ts': "import './names.txt';", 'names.txt': 'a' };
+  const before = await sourcesOf('site.drill.ts', files);
+  const now = await sourcesOf('site.drill.ts', { ...files, 'names.txt': 'b' });
+  expect(now.checks).not.toBe(before.checks);
 });
 
 test.for([
