@@ -2,37 +2,36 @@
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
 import { GROUPS, LISTINGS } from './listings.ts';
-import { command } from './load-commands.ts';
 import { takeKeyVariable } from '../records/evidence/key-variable.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
 
 const COMMANDS: Commands = {
-  run: command('run', 'runSubcommand'),
-  watch: command('watch', 'watchSubcommand'),
-  list: command('list', 'listSubcommand'),
-  doctor: command('doctor', 'doctorSubcommand'),
-  clean: command('clean', 'cleanSubcommand'),
-  open: command('open', 'openSubcommand'),
-  init: command('init', 'initSubcommand'),
-  validate: command('validate', 'validateSubcommand'),
-  restore: command('restore', 'restoreSubcommand'),
-  manifest: command('manifest', 'manifestSubcommand'),
-  accept: command('accept', 'acceptSubcommand'),
-  report: command('report', 'reportSubcommand'),
-  attest: command('evidence/attest', 'attestSubcommand'),
-  keys: command('evidence/keys', 'keysSubcommand'),
-  history: command('history', 'historySubcommand'),
-  status: command('status', 'statusSubcommand'),
-  verify: command('evidence/verify', 'verifySubcommand'),
-  notify: command('notify', 'notifySubcommand'),
-  ci: command('ci', 'ciSubcommand'),
-  export: command('evidence/export', 'exportSubcommand'),
-  swarm: command('swarm/swarm', 'swarmSubcommand'),
-  'run-for-vitest': command('run-for-vitest', 'runForVitestSubcommand'),
+  run: async () => (await import('./commands/run.ts')).runSubcommand,
+  watch: async () => (await import('./commands/watch.ts')).watchSubcommand,
+  list: async () => (await import('./commands/list.ts')).listSubcommand,
+  doctor: async () => (await import('./commands/doctor.ts')).doctorSubcommand,
+  clean: async () => (await import('./commands/clean.ts')).cleanSubcommand,
+  open: async () => (await import('./commands/open.ts')).openSubcommand,
+  init: async () => (await import('./commands/init.ts')).initSubcommand,
+  validate: async () => (await import('./commands/validate.ts')).validateSubcommand,
+  restore: async () => (await import('./commands/restore.ts')).restoreSubcommand,
+  manifest: async () => (await import('./commands/manifest.ts')).manifestSubcommand,
+  accept: async () => (await import('./commands/accept.ts')).acceptSubcommand,
+  report: async () => (await import('./commands/report.ts')).reportSubcommand,
+  attest: async () => (await import('./commands/evidence/attest.ts')).attestSubcommand,
+  keys: async () => (await import('./commands/evidence/keys.ts')).keysSubcommand,
+  history: async () => (await import('./commands/history.ts')).historySubcommand,
+  status: async () => (await import('./commands/status.ts')).statusSubcommand,
+  verify: async () => (await import('./commands/evidence/verify.ts')).verifySubcommand,
+  notify: async () => (await import('./commands/notify.ts')).notifySubcommand,
+  ci: async () => (await import('./commands/ci.ts')).ciSubcommand,
+  export: async () => (await import('./commands/evidence/export.ts')).exportSubcommand,
+  swarm: async () => (await import('./commands/swarm/swarm.ts')).swarmSubcommand,
+  'run-for-vitest': async () => (await import('./commands/run-for-vitest.ts')).runForVitestSubcommand,
   // A package has neither tests nor measurements.
   ...(isClone && {
-    test: command('test', 'testSubcommand'),
-    bench: command('bench', 'benchSubcommand'),
+    test: async () => (await import('./commands/test.ts')).testSubcommand,
+    bench: async () => (await import('./commands/bench.ts')).benchSubcommand,
   }),
 };
 

@@ -5,7 +5,6 @@ import { DEFAULT_REPORTS } from '../../support/project.ts';
 import type { RestoreOptions } from '../restore/run-restore.ts';
 import { offlineOption, redactOption, repeated } from './options.ts';
 import { managerOptions } from './swarm/swarm-manager.ts';
-import { loadRestore } from '../load-commands.ts';
 
 const more = `
 Examples:
@@ -55,7 +54,7 @@ export const restoreSubcommand = new Command('restore')
   .option('--new-unlock-key-file <file>', 'as for `swarm restore`')
   .addHelpText('after', more)
   .action(async (names: string[], options: RestoreOptions) => {
-    const { runRestore } = loadRestore();
+    const { runRestore } = await import('../restore/run-restore.ts');
     const { ignoreReports } = await import('../../runner/ignore-reports.ts');
     try {
       await runRestore(names, options);

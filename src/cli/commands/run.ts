@@ -30,7 +30,6 @@ import {
 import { readSubjects, requireRehearsable } from './run-subjects.ts';
 import { warnOfNoDrills } from './run-nothing.ts';
 import { askForBackup, askForImages } from '../../sources/asked.ts';
-import { loadRun } from '../load-commands.ts';
 
 interface Options extends Omit<RunRequest, 'reports'> {
   readonly reports?: string;
@@ -176,6 +175,8 @@ export const runSubcommand = new Command('run')
     const directories = ofSubjects.images
       ? { reports: join(reports, 'rehearsals'), ordinaryRuns: resolve(reports) }
       : { reports };
-    const run = lastGood ? (await import('../../runner/last-good.ts')).findLastGood : loadRun().runDrills;
+    const run = lastGood
+      ? (await import('../../runner/last-good.ts')).findLastGood
+      : (await import('../../runner/run.ts')).runDrills;
     process.exitCode = await run(selection, { ...directories, ...request, ...ofSubjects });
   });

@@ -3,7 +3,6 @@ import { Command } from 'commander';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
 import type { WatchRequest } from '../../runner/watch/watch.ts';
 import { engineOption, engineVersionOption, parseSize, offlineOption, redactOption } from './options.ts';
-import { loadWatch } from '../load-commands.ts';
 
 interface Options extends Omit<WatchRequest, 'reports'> {
   readonly reports?: string;
@@ -29,6 +28,6 @@ export const watchSubcommand = new Command('watch')
   )
   .addHelpText('after', more)
   .action(async (name: string, { reports = DEFAULT_REPORTS, ...request }: Options) => {
-    const { watchDrill } = loadWatch();
+    const { watchDrill } = await import('../../runner/watch/watch.ts');
     await watchDrill(name, { reports, ...request });
   });

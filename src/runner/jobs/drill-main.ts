@@ -14,13 +14,12 @@ import { loadDrills } from '../select/drill-files.ts';
 import { diedOf, type DrillEnd, type Start, type ToDrill, forwardRedactedText } from './messages.ts';
 import { watchUnhandled } from './unhandled.ts';
 import { FOR_STORED } from './idle-process.ts';
-import { loadYamlDrills } from '../select/load-parts.ts';
 
 endWithProgram();
 forwardRedactedText();
 const unhandled = watchUnhandled();
 // The first process of a run starts early, so it can load these modules while the lab opens.
-if (process.argv.includes(FOR_STORED)) loadYamlDrills();
+if (process.argv.includes(FOR_STORED)) void import('../../drill-kinds/backup-drill.ts');
 process.once('message', (message) => void serve(message as Start));
 
 async function serve(start: Start): Promise<void> {

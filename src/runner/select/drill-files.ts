@@ -9,7 +9,6 @@ import { describeError, DrillError, hintOf, reasonOf, reworded, usage } from '..
 import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import { loadOwnCode } from '../jobs/unhandled.ts';
-import { loadTypeScriptDrills, loadYamlDrills } from './load-parts.ts';
 
 const SUFFIXES = '*.drill.ts or *.drill.yml';
 
@@ -108,7 +107,7 @@ export async function tryToLoad(file: DrillFile): Promise<Drill[]> {
  */
 async function readTagsOf({ file }: DrillFile): Promise<readonly Tag[] | undefined> {
   if (/\.ts$/i.test(file)) return undefined;
-  const { readTags } = loadYamlDrills();
+  const { readTags } = await import('../../drill-kinds/backup-drill.ts');
   return readTags(file).catch(() => undefined);
 }
 
@@ -159,12 +158,13 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
  */
 async function importDrill(file: string): Promise<void> {
   if (!/\.ts$/i.test(file)) {
-    const { requireFinished, loadDrillFile } = loadYamlDrills();
+    const { requireFinished } = await import('../../operations/init/unfinished.ts');
+    const { loadDrillFile } = await import('../../drill-kinds/backup-drill.ts');
     await requireFinished(file);
     await loadDrillFile(file);
     return;
   }
-  const { importTypeScript } = loadTypeScriptDrills();
+  const { importTypeScript } = await import('./import-typescript.ts');
   const { default: declared } = (await loadOwnCode(() => importTypeScript(file))) as {
     readonly default?: unknown;
   };
