@@ -62,10 +62,11 @@ async function checkTypes(files: readonly string[], cancelSignal: AbortSignal): 
   const marker = join(cacheDirectory(), 'types', keyOf(PACKAGE, PROJECT, files));
   if (await isUnchanged(marker)) return;
   const began = Date.now();
-  // The compiler is a child process of the worker.
+  // The compiler is a child process of the worker, and ignores SIGTERM while it is busy.
   const output = await runProgram(process.execPath, [WORKER, ...files], {
     cancelSignal,
     killDescendants: true,
+    killSignal: 'SIGKILL',
   });
   const checked = JSON.parse(output) as CheckedTypes;
   if (checked.errors.length > 0) throw wrongTypes(checked.errors);

@@ -12,7 +12,15 @@ import { loadExeca } from '../libraries.cjs';
 
 export interface CommandOptions extends Pick<
   Options,
-  'cwd' | 'env' | 'extendEnv' | 'input' | 'timeout' | 'cancelSignal' | 'detached' | 'killDescendants'
+  | 'cwd'
+  | 'env'
+  | 'extendEnv'
+  | 'input'
+  | 'timeout'
+  | 'cancelSignal'
+  | 'detached'
+  | 'killDescendants'
+  | 'killSignal'
 > {
   readonly hint?: string;
   /** Whether it starts programs that would outlive it. They are killed when this process ends, and have no terminal. */
