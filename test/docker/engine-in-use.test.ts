@@ -120,6 +120,9 @@ describe(
         await docker('rm', '--force', 'job');
       });
       await docker('cp', '--follow-link', process.execPath, 'job:/node');
+      const { sharedObjects } = process.report.getReport() as { sharedObjects: string[] };
+      for (const library of sharedObjects.filter((path) => path.includes('libatomic')))
+        await docker('cp', '--follow-link', library, `job:${library.replace(/^\/lib/, '/usr/lib')}`);
       for (const name of ['package.json', 'dist', 'node_modules'])
         await docker('cp', join(CLONE, name), 'job:/opt');
       const inside = await docker(

@@ -17,7 +17,16 @@ const recipe: ImageRecipe = {
   role: 'machine',
   registry: { base: 'debian:trixie-slim' },
   debian: {
-    packages: ['systemd', 'docker.io', 'docker-cli', 'iptables', 'iproute2', 'procps', 'libstdc++6'],
+    packages: [
+      'systemd',
+      'docker.io',
+      'docker-cli',
+      'iptables',
+      'iproute2',
+      'procps',
+      'libstdc++6',
+      'libatomic1',
+    ],
   },
 };
 

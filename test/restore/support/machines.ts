@@ -31,6 +31,7 @@ const RECIPE: ImageRecipe = {
         'iproute2',
         'procps',
         'libstdc++6',
+        'libatomic1',
       ],
       ...['restic', 'borgbackup', 'rclone', 'openssh-server', 'openssh-client', 'curl', 'git'],
     ],
