@@ -148,8 +148,9 @@ test('shows no secret in arguments, environments, journal, logs, report, evidenc
       return small.seed(context);
     },
     verify(context) {
-      const own = small.verify(context);
-      return [...own, changedByHand(context.restored as RestoredLedger, [after, row], own)];
+      // The checks of a database share one reading, so the change needs new ones.
+      const own = () => small.verify(context);
+      return [...own(), changedByHand(context.restored as RestoredLedger, [after, row], own())];
     },
     // Listening takes its time.
     objectives: {},
