@@ -33,7 +33,7 @@ for (const [name, kind, needed, cases] of KINDS)
     { ...needs(...needed), timeout: 300_000 * RUNS },
     async () => {
       await using host = await Host.start(kind);
-      const property = fc.asyncProperty(cases, async ({ trip, mutation }) => {
+      const property = fc.property(cases, async ({ trip, mutation }) => {
         const good = await host.drill(trip);
         const mutated = await host.drill(afterRestore(trip, mutation));
         const [ofJob, ofTypeScript] = (['job', 'typescript'] as const).map((drill) => {

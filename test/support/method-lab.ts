@@ -131,7 +131,7 @@ const pausedAfterFirst = (content: Readable, action: () => Promise<unknown>): Re
       begun = true;
       yield chunk;
     }
-  }) as unknown as Readable;
+  });
 
 /** The artifact, whose `file` breaks after its first bytes. */
 export const brokenAfter = (artifact: ArtifactReader, file: string, bytes: number): ArtifactReader => ({

@@ -40,9 +40,12 @@ export interface SealedKey {
 export function sealedKey(unlockKey: string, { headers, type = 'pkcs8' }: SealedKeyOptions = {}): SealedKey {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const raftKey = randomBytes(32);
-  const sealed = privateKey
-    .export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: bytesOf(unlockKey) })
-    .toString();
+  const sealed = privateKey.export({
+    type,
+    format: 'pem',
+    cipher: 'aes-256-cbc',
+    passphrase: bytesOf(unlockKey),
+  });
   const own = headers ?? { 'kek-version': '12', 'raft-dek': naclRecord(raftKey, unlockKey) };
   const lines = Object.entries(own).map(([name, value]) => `${name}: ${value}\n`);
   const [first = '', ...rest] = sealed.split('\n');
@@ -50,7 +53,7 @@ export function sealedKey(unlockKey: string, { headers, type = 'pkcs8' }: Sealed
   const gap = type === 'pkcs8' ? '\n' : '';
   return {
     text: `${first}\n${lines.join('')}${gap}${rest.join('\n')}`,
-    privateKey: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    privateKey: privateKey.export({ type: 'pkcs8', format: 'pem' }),
     raftKey,
   };
 }

@@ -11,9 +11,9 @@ export const testSubcommand = new Command('test')
   .allowUnknownOption()
   .helpOption(false)
   .action(async (args: string[]) => {
-    const { parseCLI, startVitest } = await import('vitest/node');
-    const { filter, options } = parseCLI(['vitest', ...args]);
-    const vitest = await startVitest('test', filter, {
+    const api = await import('vitest/node');
+    const { filter, options } = api.parseCLI(['vitest', ...args]);
+    const vitest = await api.startVitest(filter, {
       root: PACKAGE,
       watch: false,
       project: await quickProjects(),

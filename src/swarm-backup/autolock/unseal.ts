@@ -27,7 +27,7 @@ export function unsealKeyFile(text: string, unlockKey: string): string {
     name,
     RAFT_KEYS.includes(name) ? plainRaftKey(openRaftKey(name, value, kek)) : value,
   ]);
-  const { label, body } = parseKeyFile(privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
+  const { label, body } = parseKeyFile(privateKey.export({ type: 'pkcs8', format: 'pem' }));
   return formatKeyFile({ label, body, headers: new Map([...plain, [VERSION, '0']]) });
 }
 

@@ -55,7 +55,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
         const sql = (await buffer(chunks)).toString('latin1');
         const changed = sql.replace(/(ENGINE=MyISAM .*COLLATE)=\w+/, '$1=utf8mb4_nothing');
         yield Buffer.from(changed, 'latin1');
-      }) as unknown as Readable;
+      });
     const failure = await failureOf(mariadbDump().restore({ ...artifact, open }, server.service('corpus')));
     expect(failure).toMatchObject({
       ...finding('mariadb-failed'),

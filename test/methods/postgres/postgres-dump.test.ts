@@ -120,13 +120,13 @@ test('reports a server that is killed during a restore, and the server runs agai
   const artifact = await backUp();
   const open = (file: string): Readable =>
     file === DATABASE
-      ? (artifact.open(file).compose(async function* (chunks: AsyncIterable<Buffer>) {
+      ? artifact.open(file).compose(async function* (chunks: AsyncIterable<Buffer>) {
           let count = 0;
           for await (const chunk of chunks) {
             if (++count === 2) await server.kill();
             yield chunk;
           }
-        }) as unknown as Readable)
+        })
       : artifact.open(file);
   expect(await failureOf(method.restore({ ...artifact, open }, fresh))).toMatchObject(finding('interrupted'));
   await server.swarm.converged();

@@ -72,7 +72,7 @@ const fileOf = (value: fc.Arbitrary<string>) =>
 
 test('an env file for a shell has the values that bash gives it', needs('bash'), () =>
   fc.assert(
-    fc.asyncProperty(fileOf(shellValue), async ({ names, text }) => {
+    fc.property(fileOf(shellValue), async ({ names, text }) => {
       const print = `printf '%s\\0' ${names.map((name) => `"$${name}"`).join(' ')}`;
       const { stdout } = await execa('bash', ['--norc', '-c', `${text}${print}`], {
         extendEnv: false,
@@ -94,7 +94,7 @@ test(
       .array(fc.oneof(reference, fc.constant('$$'), textOf('ab1 #\\"{}:=%ä')), { maxLength: 3 })
       .map((parts) => `x${parts.join('')}`);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fileOf(fc.oneof(unquoted, singleQuoted(ANY.replace('\\', '')), doubleQuoted(ANY))),
         async ({ names, text }) => {
           const file = join(home, 'stack.env');
@@ -133,7 +133,7 @@ test.for([
   ['tar', 'tar -czf bk/night.tar.gz data'],
 ] as const)('any file name survives %s', needs('GNU tar', 'python3', '7-Zip'), ([, pack]) =>
   fc.assert(
-    fc.asyncProperty(fileNames, async (names) => {
+    fc.property(fileNames, async (names) => {
       const cwd = await mkdtemp(join(home, 'case-'));
       for (const folder of ['data', 'bk', 'out']) await mkdir(join(cwd, folder));
       for (const name of names) await writeFile(join(cwd, 'data', name), name);
@@ -166,7 +166,7 @@ const STAMPS: readonly ((at: Date, night: number) => string)[] = [
   (at, night) => `${113 + night}_${iso(at).slice(0, 10)}`,
 ];
 
-test("a pattern made from three nights' names matches the fourth, and no other job's", () => {
+test("a pattern made from three nights' names matches the fourth, and no other job's", async () => {
   const nights = fc.tuple(
     // Two names with one day and other numbers may be those of two nodes, so no job runs across midnight.
     fc.tuple(fc.nat(2200), fc.nat(22)).map(([day, hour]) => Date.UTC(2024, 0, 1 + day, hour)),
@@ -177,7 +177,7 @@ test("a pattern made from three nights' names matches the fourth, and no other j
     fc.constantFrom(...STAMPS),
     fc.constantFrom('.sql.gz', '.zip', '.tar.zst.age', '-full.dump'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(nights, name, ([first, delays], [start, stamp, end]) => {
       const names = delays.map(
         (delay, night) => `${start}${stamp(new Date(first + night * 86_400_000 + delay), night)}${end}`,
@@ -191,7 +191,7 @@ test("a pattern made from three nights' names matches the fourth, and no other j
   );
 });
 
-test('redaction never shows a known secret', () => {
+test('redaction never shows a known secret', async () => {
   const words = fc.array(fc.constantFrom('error', 'database', 'password', 'failed', 'restore', 'postgres'), {
     minLength: 2,
     maxLength: 4,
@@ -210,7 +210,7 @@ test('redaction never shows a known secret', () => {
     (text) => shownScript(`echo ${quoteForShell(text)} | restic restore latest`),
     (text) => shownScript(`unzip -P ${quoteForShell(text)} /srv/backup.zip # ${text}`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(secret, around, (value, show) => {
       forgetKnown();
       knowSecrets([value]);

@@ -65,7 +65,7 @@ describe.for(CHOSEN_STORE ? [CHOSEN_STORE] : IMAGE_STORES)(
       'in the sequence with SEED=%i',
       (seed) =>
         fc.assert(
-          fc.asyncProperty(
+          fc.property(
             fc.boolean(),
             anyStart,
             fc.array(anyAction, { minLength: 7, maxLength: 10 }),

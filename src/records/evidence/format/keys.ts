@@ -14,7 +14,7 @@ export function createKeyPair() {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   return {
     id: keyIdOf(publicKey),
-    privatePem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    privatePem: privateKey.export({ type: 'pkcs8', format: 'pem' }),
     publicPem: toPem(publicKey),
   };
 }
@@ -53,7 +53,7 @@ export const readPublicKey = (file: string): PublicKey => parsePublicKey(readTex
 
 /** Returns the SHA-256 of SPKI in DER, hexadecimal. */
 const keyIdOf = (key: KeyObject): string => sha256(key.export({ type: 'spki', format: 'der' }));
-const toPem = (key: KeyObject): string => key.export({ type: 'spki', format: 'pem' }).toString();
+const toPem = (key: KeyObject): string => key.export({ type: 'spki', format: 'pem' });
 
 function readKey(
   read: () => KeyObject,

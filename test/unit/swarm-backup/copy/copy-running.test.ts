@@ -182,7 +182,7 @@ test('never has a certificate of another key', async () => {
     .split('\n')
     .slice(1);
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const own = privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
+  const own = privateKey.export({ type: 'pkcs8', format: 'pem' });
   await writeFile(at(KEY), own.replace('\n', `\n${headers.join('\n')}`));
   await expect(copyRunning(managerWith({ limit: 0.2 }).manager)).rejects.toMatchObject({
     message: expect.stringContaining('does not belong to') as string,
