@@ -46,6 +46,10 @@ jobs:
         with:
           persist-credentials: false
       @@#isInstalled@@
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 26
+          package-manager-cache: false
       - run: npm ci --allow-git=root
       @@/isInstalled@@
       - uses: @@action@@
@@ -75,6 +79,10 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       @@#isInstalled@@
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 26
+          package-manager-cache: false
       - run: npm ci --allow-git=root
       @@/isInstalled@@
       - uses: @@action@@
