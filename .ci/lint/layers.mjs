@@ -122,6 +122,7 @@ const LIBRARY = {
       'records/history',
     ],
   },
+  'operations/plan': { may: [...BELOW_KINDS, ...KINDS, REPORT, 'records/history', 'records/nights'] },
   'drill-kinds/real-restore.ts': { may: [...BELOW_KINDS, 'drill-kinds/stored-backup'] },
 };
 /** It knows what earlier releases stored. Every layer but those that it imports may open files through it. */

@@ -6,8 +6,8 @@ export const GUARDED_LIBRARIES = {
   dockerode: ['src/lab/engine/**', 'test/**'],
   execa: ['src/support/program/command.ts', 'bench/**', 'test/**'],
   '@clack/prompts': ['src/terminal/ask.ts'],
-  'markdown-it': ['src/pipeline/restore/runbook/**'],
-  mustache: ['src/pipeline/report/html.ts', 'src/records/nights/ci/init.ts'],
+  'markdown-it': ['src/pipeline/restore/runbook/**', 'test/**'],
+  mustache: ['src/pipeline/report/html.ts', 'src/operations/plan/render.ts', 'src/records/nights/ci/init.ts'],
   '@xmldom/xmldom': ['test/**'],
   pg: ['fixtures/ledger/**', 'src/databases/**'],
   'tar-stream': [

@@ -4,7 +4,7 @@ import type { ProofRow } from '../model/disaster.ts';
 import { count, duration, type Fact } from '../model/fact.ts';
 import type { DisasterFact } from '../model/failure.ts';
 import { Reason } from '../model/finding.ts';
-import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
+import type { ArtifactFact, BackupInterval, BackupSource } from '../model/artifact.ts';
 import type { JobOutputFact } from '../model/job-output.ts';
 import type { MigrationFact, ReplacedImage } from '../model/upgrade.ts';
 import type { PartFact } from '../model/part.ts';
@@ -216,6 +216,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly operation?: StepOperation;
       /** What an operator types for the same effect. */
       readonly command?: StepCommand;
+      /** The restore target whose data it restores. */
+      readonly target?: string;
       readonly at: string;
     }
   | { readonly event: 'step-end'; readonly id: number; readonly error: string | null }
@@ -247,6 +249,7 @@ export type JournalEvent = { readonly t: number } & (
   | ({ readonly event: 'source' } & BackupSource)
   /** When the data of a restore target was saved, UTC. Recorded before the restore, which may stop before it reads this data. */
   | { readonly event: 'saved'; readonly of: string; readonly savedAt: string }
+  | ({ readonly event: 'backup-interval' } & BackupInterval)
   | ({ readonly event: 'part' } & PartFact)
   | ({ readonly event: 'migration' } & MigrationFact)
   /** When the newest restored file of a restore target was modified, UTC. */

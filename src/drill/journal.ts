@@ -87,7 +87,7 @@ export class Journal implements TraceSink, Disposable {
     id: number,
     parent: number | undefined,
     name: string,
-    { harness = false, operation, command }: StepOptions,
+    { harness = false, operation, command, target }: StepOptions,
   ): void {
     this.write({
       event: 'step',
@@ -98,8 +98,11 @@ export class Journal implements TraceSink, Disposable {
       ...(operation && { operation }),
       // A TypeScript drill writes its own commands, and may put a password into one.
       ...(command && {
-        command: { ...command, line: redactAssignments(redactPasswords(withoutSecrets(command.line))) },
+        command: command.variables
+          ? command
+          : { ...command, line: redactAssignments(redactPasswords(withoutSecrets(command.line))) },
       }),
+      ...(target !== undefined && { target }),
       at: utcNow(),
     });
   }

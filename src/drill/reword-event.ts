@@ -4,7 +4,7 @@ import { mapStrings, type Reason, rewordReason } from '../model/finding.ts';
 
 /** The fields that people read. */
 const SENTENCES =
-  /^(?:name|claim|error|because|reason|detail|hint|differences|what|after|checkedBy|excluded|text|warnings)$/;
+  /^(?:name|claim|error|because|reason|detail|hint|differences|what|after|checkedBy|excluded|text|warnings|target)$/;
 /** These fields are compared with earlier runs, or are commands. */
 const UNCHANGED = /^(?:subject|accept|command)$/;
 
@@ -23,4 +23,5 @@ export function rewordEvent<T extends { readonly event: string }>(
   return REWORDED.test(event.event) ? (visit(event, '') as T) : event;
 }
 
-const REWORDED = /^(?:step|step-end|wait|wait-end|check|failed|proof|artifact|adapted|coverage)$/;
+const REWORDED =
+  /^(?:step|step-end|wait|wait-end|check|failed|proof|artifact|adapted|coverage|backup-interval)$/;

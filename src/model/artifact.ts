@@ -38,3 +38,11 @@ export const BackupSource = z.object({
   takenAt: utc,
 });
 export type BackupSource = Fact<typeof BackupSource>;
+
+/** When the backup of a restore target was made, and how long after the one before it. */
+export const BackupInterval = z.object({
+  target: z.string(),
+  savedAt: utc,
+  seconds: duration.optional().describe('since the backup before it; absent if the storage shows none'),
+});
+export type BackupInterval = Fact<typeof BackupInterval>;

@@ -26,3 +26,6 @@ export const PROCESS_CRASH = {
   notTested:
     'Unsynced writes were not tested: the lab could not put the volumes on a loop device, so it only killed the processes.',
 } as const;
+
+/** The shell variable that names the drill of the stored backup, in the commands of a recovery. */
+export const DRILL_VARIABLE = 'DRILL';

@@ -10,6 +10,8 @@ export interface StepOptions {
   readonly operation?: StepOperation;
   /** What an operator types for the same effect; the report prints the commands of the restore as a runbook. */
   readonly command?: StepCommand;
+  /** @internal The restore target whose data the step restores. */
+  readonly target?: string;
 }
 
 export interface StepCommand {
@@ -17,6 +19,10 @@ export interface StepCommand {
   readonly on: string;
   /** For a shell. Nothing secret: a token or key is named, as in `--token <worker token>`. */
   readonly line: string;
+  /** @internal What the command does, and what to do before or after it. */
+  readonly note?: string;
+  /** @internal Set if swarm-drill wrote the line for real machines: what each of its shell variables stands for. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 /** Returns the options of a step with the command that an operator types on `machine` for the same effect. */

@@ -7,7 +7,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { writeExample } from '../../src/operations/init/example/write-example.ts';
 import { MAIN } from '../support/program.ts';
 
-async function exampleWith(lines: string, change: (text: string) => string = (text) => text) {
+async function exampleWith(
+  lines: string,
+  change: (text: string) => string = (text) => text,
+  files: Record<string, string> = {},
+) {
   const cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-disaster-'));
   onTestFinished(() => rm(cwd, { recursive: true }));
   await writeExample(cwd);
@@ -15,6 +19,7 @@ async function exampleWith(lines: string, change: (text: string) => string = (te
   const file = join(cwd, 'drills/example.drill.yml');
   await writeFile(file, change(await readFile(file, 'utf8')));
   await appendFile(file, `${lines}\n`);
+  for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text);
   const run = (...words: string[]) =>
     execa(process.execPath, [MAIN, ...words], { cwd, reject: false, all: true });
   const list = async () => {
@@ -45,6 +50,19 @@ test('`all` has a drill for each failure, data node and target; only the total l
   const objectivesOf = (name: string) => drills.find((one) => one.name === name)?.objectives;
   expect(objectivesOf('example.power-cut')).toEqual({ rtoSeconds: 60, rpoSeconds: 1 });
   expect(objectivesOf('example.stack-removed')).toEqual({ rtoSeconds: 300, rpoSeconds: null });
+});
+
+test('an external secret without a test value is refused before a node starts', async () => {
+  const { run } = await exampleWith(
+    '',
+    (text) => text.replace('../example/stack.yml', '[../example/stack.yml, ../secret.yml]'),
+    {
+      'secret.yml': 'services: { db: { secrets: [key] } }\nsecrets: { key: { external: true } }\n',
+    },
+  );
+  const { exitCode, all } = await run('validate');
+  expect(exitCode).toBe(64);
+  expect(all).toContain('secrets: { key: { value: made-up } }');
 });
 
 test('`skip` leaves a failure out with its reason, and one night leaves out those of later nights', async () => {

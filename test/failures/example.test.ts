@@ -3,6 +3,7 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
+import { countSheets } from '../support/browser.ts';
 import { InstalledPackage } from '../support/installed-package.ts';
 import { takePicture } from '../support/manual/pictures.ts';
 
@@ -37,10 +38,16 @@ test('the example recovers from every failure, and restores only what is lost', 
     expect(report.artifacts.map(({ name }) => name.split(': ')[0]).toSorted(), drill).toEqual(restored);
     expect(report.actual.lostWrites, drill).toBe(restored.length > 0 ? 2 : 0);
   }
-  if (process.env['UPDATE_SAMPLE'])
-    await takePicture(
-      'run',
-      await readFile(join(project.home, 'reports/latest/index.html'), 'utf8'),
-      '.failures table',
-    );
+
+  const { stdout: plan } = await project.swarmDrill('export', 'reports', '--format', 'plan');
+  expect(plan.match(/<ol class="typed"><li>/g)).toHaveLength(Object.keys(RESTORED).length);
+  expect(plan).not.toMatch(/not-a-real-password|SWMTKN|manager-\d|\b10\.\d+\.\d+\.\d+/);
+  expect(await countSheets(plan)).toBeLessThanOrEqual(4);
+  if (!process.env['UPDATE_SAMPLE']) return;
+  await takePicture(
+    'run',
+    await readFile(join(project.home, 'reports/latest/index.html'), 'utf8'),
+    '.failures table',
+  );
+  await takePicture('plan', plan, 'table');
 });

@@ -6,7 +6,7 @@ import { renderRunPage } from '../../src/records/evidence/export/run-page.ts';
 import { readRunView } from '../../src/records/evidence/export/view.ts';
 import { buildReport } from '../../src/pipeline/report/build.ts';
 import { renderReport } from '../../src/pipeline/report/html.ts';
-import { startBrowser } from '../support/browser.ts';
+import { countSheets, startBrowser } from '../support/browser.ts';
 import { FACTS } from '../support/evidence/pages.ts';
 import { named, SampleReports } from '../support/evidence/signed-run.ts';
 import { needs } from '../support/needs.ts';
@@ -48,10 +48,7 @@ describe('the length of pages', needs('Chromium'), () => {
       drills,
       startedAt: '2027-01-01T02:15:07.120Z',
     });
-    const page = await browser.newPage();
-    await page.setContent(renderRunPage(await readRunView(directory)));
-    const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
-    return pdf.match(/\/Type \/Page\b/g)?.length;
+    return await countSheets(renderRunPage(await readRunView(directory)));
   }
 
   test("the auditor's page of a run of every failure has at most two pages", async () => {

@@ -1,4 +1,5 @@
 // A sample of every page that the program writes, as HTML.
+import { renderPlanPage } from '../../src/operations/plan/render.ts';
 import { renderHistory } from '../../src/records/nights/overview/page/index-view.ts';
 import { readHistory } from '../../src/records/history/history.ts';
 import { buildStatus } from '../../src/records/nights/overview/status/status.ts';
@@ -9,6 +10,7 @@ import { buildRun } from '../../src/pipeline/report/run.ts';
 import { catalogue } from './report/catalogue.ts';
 import { EARLIER, failureSamples, powerCutSample } from './report/disasters.ts';
 import { jobSample, LOST_ROWS } from './report/job.ts';
+import { PLAN } from './report/plan.ts';
 import { rehearsedSamples } from './report/rehearsed.ts';
 import {
   continuousWritesSample,
@@ -84,6 +86,7 @@ export async function samplePages(): Promise<ReadonlyMap<string, string>> {
     ...Object.entries(rehearsedSamples()).map(
       ([name, events]) => [name, renderReport(buildReport(events))] as const,
     ),
+    ['a recovery plan', renderPlanPage(PLAN)],
     ['all runs', await renderNights()],
     ...(await sampleEvidencePages()),
   ]);

@@ -95,6 +95,7 @@ export class DrilledApp extends RunningApp {
     const points = await night.seeded.calendar.advance(1);
     const hasSucceeded = await tryJob(night);
     this.#recovery.backup = await requireLeft(night, points);
+    this.#recovery.hasLaterBackup = true;
     return hasSucceeded;
   }
 
@@ -111,6 +112,7 @@ export class DrilledApp extends RunningApp {
   /** @internal Runs the job while the database servers refuse connections. */
   async runFailingJob(): Promise<void> {
     this.#recovery.backup = await runFailingNight(this.#recovery.night);
+    this.#recovery.hasLaterBackup = true;
   }
 
   /** @internal */

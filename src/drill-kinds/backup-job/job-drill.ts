@@ -73,10 +73,24 @@ export async function declareJobDrill(
     const usual =
       name === 'total-loss' ? `does the backup job of ${names} save all its data?` : `${names}: ${label}`;
     const title = variant === undefined ? written.title : written.title && `${written.title}: ${label}`;
-    return declare(title ?? usual, file, plan);
+    const declared = declare(title ?? usual, file, plan);
+    declaredJobs.set(declared, { job: drill, failure, skipped });
+    return declared;
   });
   return first as Drill;
 }
+
+export interface DeclaredJob {
+  readonly job: JobDrill;
+  readonly failure: PlannedFailure;
+  /** Of its file. */
+  readonly skipped: readonly SkippedFailure[];
+}
+
+const declaredJobs = new WeakMap<Drill, DeclaredJob>();
+
+/** Returns undefined for any other kind of drill. */
+export const jobOf = (drill: Drill): DeclaredJob | undefined => declaredJobs.get(drill);
 
 function planOf(
   drill: JobDrill,

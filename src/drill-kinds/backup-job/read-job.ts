@@ -9,6 +9,7 @@ import { jobServicesOf } from '../../project/drill-file/job-fields.ts';
 import { findService, usersOf } from '../../project/mounts/lookup.ts';
 import { isWithin, type ProjectPath } from '../../project/mounts/project.ts';
 import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
+import { listExternalValues } from '../../pipeline/deploy/externals.ts';
 import { findMounted } from '../../pipeline/deploy/mounted.ts';
 import { planJob, type PlannedJob } from '../../pipeline/backup/job/run-job.ts';
 import { planSeed, type Seed } from '../../pipeline/seed/seed.ts';
@@ -48,6 +49,7 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
       `restore.${inParts.name}: \`part\` can't be used in a drill with \`backup\`, which restores and compares every file`,
       'Remove `part`.',
     );
+  requireTestValues(stacks, written);
   const ofProject = await findProjectFiles(read, storage);
   const declarations = { targets: dataTargets(read), storagePaths: storagePathsOf(storage) };
   const mounts = listDataMounts({ ...read, ofProject }, declarations);
@@ -66,6 +68,15 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
     layout,
     placement: findPlacement(read, layout.mounts, jobServices),
   };
+}
+
+function requireTestValues(stacks: readonly StackFacts[], written: BackupDrill): void {
+  const missing = listExternalValues(stacks).find(({ kind, name }) => !written[`${kind}s`]?.[name]);
+  if (missing)
+    throw usage(
+      `the external ${missing.kind} ${missing.name} has no value in the lab`,
+      `Give it a test value in the drill file: \`${missing.kind}s: { ${missing.name}: { value: made-up } }\`.`,
+    );
 }
 
 /** Without git, the project is the directory that has both the compose file and `drills/`. */

@@ -25,6 +25,8 @@ export interface PlannedFailure extends FailureCase {
   readonly variant: string | undefined;
   /** The RTO and RPO of this failure, which override those of the drill file. */
   readonly objectives: Objectives;
+  /** How people recognise it, if the drill file says so. */
+  readonly symptom?: string | undefined;
   /** Whether the recovery is the user's own code. */
   readonly isOwnRecovery?: true;
 }
@@ -46,7 +48,7 @@ type Entry = Exclude<DisasterEntry, string>;
 const restoreEverything: Failure['recover'] = (app) => app.restore();
 const isAccident = (entry: Entry): entry is Entry & Accident => entry.command !== undefined;
 const isNamed = (name: string): name is FailureName => FAILURE_NAMES.some((one) => one === name);
-const hasCases = (found: Applicable): found is readonly FailureCase[] => Array.isArray(found);
+export const hasCases = (found: Applicable): found is readonly FailureCase[] => Array.isArray(found);
 
 /**
  * A failure that is listed in addition to `all` runs once, with the objectives of its own entry.
@@ -120,7 +122,7 @@ function planNamed(drill: JobDrill, entry: Entry): PlannedFailure[] {
     // The targets `./data` and `data` would give the same drill name, so the second is numbered.
     const part = parts.indexOf(parts[index]) < index ? `${parts[index]}-${index + 1}` : parts[index];
     const variant = name === 'total-loss' ? undefined : [name, part ?? []].flat().join('.');
-    return { ...one, name, variant, objectives: objectivesOf(entry) };
+    return { ...one, name, variant, objectives: objectivesOf(entry), symptom: entry.symptom };
   });
 }
 
@@ -154,5 +156,12 @@ function planAccident({ read, layout }: JobDrill, entry: Entry & Accident): Plan
     );
   findService(entry.in, read.stacks, 'disaster.in');
   groupsOf(layout, [entry.restore].flat(), 'disaster.restore');
-  return { name, variant: name, label: name, failure: accident(entry), objectives: objectivesOf(entry) };
+  return {
+    name,
+    variant: name,
+    label: name,
+    failure: accident(entry),
+    objectives: objectivesOf(entry),
+    symptom: entry.symptom,
+  };
 }

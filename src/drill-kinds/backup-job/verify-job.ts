@@ -54,7 +54,11 @@ export async function verifyJob(
     await awaitServers(session.swarm, servicesToStart(session).filter(runsSql), inRecovery(patientLimit()));
   const isAnswering = isRunning && answers.every(({ reply }) => reply.holds);
   const back = once(() =>
-    step('wait for health checks and front pages', () => awaitBack(session, backup.working)),
+    step(
+      'wait for health checks and front pages',
+      () => awaitBack(session, backup.working),
+      struck.recovery.commands.check(),
+    ),
   );
   const isUp = isAnswering && (await back()).length === 0;
   const restored = { ...stacks, drill, questions, answers };

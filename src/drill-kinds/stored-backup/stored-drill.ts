@@ -17,6 +17,7 @@ import {
 } from '../../pipeline/restore/restorer/find-backup.ts';
 import { findMachineNeeds } from '../../pipeline/plan/machine-needs.ts';
 import { withServers } from './dump-alone.ts';
+import { recordIntervals } from './intervals.ts';
 import { checkNeeds } from './needs.ts';
 import { leastSpace } from './room.ts';
 import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
@@ -133,6 +134,7 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
       const { asked, found } = restored;
       if (found.manifests) await reportProduction(asked, found.manifests);
       await recordNewestRecords(restored);
+      await recordIntervals(found.stored);
       if (isUpgrade(read)) await recordMigration(restored, upAt);
     },
     controls: ({ restored, reports, spare }) =>

@@ -130,6 +130,9 @@ export function allowedNodes(service: ServiceFacts, { nodes, homes, dropped }: N
 export const hostOf = ({ constraints }: ServiceFacts): Constraint | undefined =>
   constraints.map(parse).find(isHost);
 
+export const namesRole = ({ constraints }: ServiceFacts): boolean =>
+  constraints.some((text) => parse(text).field === 'node.role');
+
 /** `node.ip` also takes a subnet. */
 const isHost = ({ field, operator, value }: Constraint): boolean =>
   operator === '==' && HOST.test(field) && !value.includes('/');

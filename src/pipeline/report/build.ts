@@ -51,6 +51,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const outputs = selectFacts(events, 'job-output');
   const attachments = selectFacts(events, 'attachment');
   const sources = selectFacts(events, 'source');
+  const intervals = selectFacts(events, 'backup-interval');
   const newestFiles = selectFacts(events, 'newest-file');
   const newestRecords = selectFacts(events, 'newest-record');
   const migration = selectFacts(events, 'migration').at(-1);
@@ -96,6 +97,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         differences,
         ...(plan.earlier !== undefined && { earlier: plan.earlier }),
         ...(sources.length > 0 && { sources }),
+        ...(intervals.length > 0 && { intervals }),
         ...(newestFiles.length > 0 && { newestFiles }),
         ...(newestRecords.length > 0 && { newestRecords }),
         ...(plan.isProject && { isProject: true }),

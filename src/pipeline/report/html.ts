@@ -25,7 +25,7 @@ const templates = Object.fromEntries(
     .filter((file) => /\.(mustache|css)$/.test(file))
     .map((file) => [path.parse(file).name, readFileSync(path.join(FOLDER, file), 'utf8')]),
 );
-const style = ['page', 'tables', 'first-screen', 'drawings', 'listing', 'media']
+const style = ['page', 'tables', 'first-screen', 'drawings', 'listing', 'media', 'plan']
   .map((name) => templates[name])
   .join('');
 

@@ -13,7 +13,7 @@ import {
   TimingFact,
 } from '../../drill/events.ts';
 import { VERDICTS } from '../../drill/verdict/verdict.ts';
-import { ArtifactFact, BackupSource } from '../../model/artifact.ts';
+import { ArtifactFact, BackupInterval, BackupSource } from '../../model/artifact.ts';
 import { CheckResult } from '../../model/check.ts';
 import { count, duration, utc } from '../../model/fact.ts';
 import { DisasterFact } from '../../model/failure.ts';
@@ -44,9 +44,18 @@ export const Step = z.object({
     .optional()
     .describe('set on a step that is the complete backup or restore of one method'),
   command: z
-    .object({ on: z.string().describe('name of the machine'), line: z.string() })
+    .object({
+      on: z.string().describe('name of the machine'),
+      line: z.string(),
+      note: z.string().optional().describe('what it does, and what to do before or after it'),
+      variables: z
+        .record(z.string(), z.string())
+        .optional()
+        .describe('set if it works on real machines: what each of its shell variables stands for'),
+    })
     .optional()
     .describe('what an operator types for the same effect, without secrets'),
+  target: z.string().optional().describe('the restore target whose data it restores'),
   error: z.string().nullable(),
   waits: z.array(z.object({ because: z.string(), seconds: duration })),
   causes: z
@@ -152,6 +161,7 @@ export const Report = z.object({
         .describe('what differs from the compose files, because the lab can’t have it'),
       earlier: z.string().optional().describe('the backup that was asked for instead of the newest'),
       sources: z.array(BackupSource).optional().describe('the backups that were selected for the restore'),
+      intervals: z.array(BackupInterval).optional().describe('of each restore target'),
       newestFiles: z
         .array(z.object({ of: z.string(), changedAt: utc }))
         .optional()

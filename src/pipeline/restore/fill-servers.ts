@@ -44,7 +44,9 @@ export async function fillServers(
 ) {
   const entries = new Map<string, RestoredEntry>();
   const runTool = (one: StoredTarget<LoadTarget>): Promise<LoadedByTool> =>
-    step(`restore ${one.target.name} with its own tool`, () => loadWithTool(session, one, limit));
+    step(`restore ${one.target.name} with its own tool`, () => loadWithTool(session, one, limit), {
+      target: one.target.name,
+    });
   const stopped = loads.filter(({ target }) => toolOf(target).needs !== 'running');
   await setUp(session, servicesOf(stopped.filter(({ target }) => toolOf(target).needs === 'set-up')), limit);
   const written = new Map(await Promise.all(stopped.map(async (one) => [one, await runTool(one)] as const)));
@@ -59,8 +61,10 @@ export async function fillServers(
     ...byServer.map(async (ofServer) => {
       for (const one of ofServer) {
         const { name } = one.target;
-        const loaded = await step(`load the dump of ${name}`, () =>
-          loadDump(session, one, first.opening.get(one)),
+        const loaded = await step(
+          `load the dump of ${name}`,
+          () => loadDump(session, one, first.opening.get(one)),
+          { target: name },
         );
         entries.set(name, { ...loaded, kind: 'dump' });
       }

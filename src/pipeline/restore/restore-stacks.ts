@@ -165,11 +165,15 @@ export async function restoreData(
     if (target.kind === 'files')
       filling.set(
         target.source,
-        step(`restore ${name}`, async () => {
-          const put = () => restoreFiles({ ...one, target });
-          const arrived = await (loadsBeside(target.source) ? inBackground(put) : put());
-          entries.set(name, await inspect({ ...one, target }, arrived));
-        }),
+        step(
+          `restore ${name}`,
+          async () => {
+            const put = () => restoreFiles({ ...one, target });
+            const arrived = await (loadsBeside(target.source) ? inBackground(put) : put());
+            entries.set(name, await inspect({ ...one, target }, arrived));
+          },
+          { target: name },
+        ),
       );
     else if (target.kind === 'load') loads.push({ ...one, target });
     else if (target.file) {
@@ -177,10 +181,14 @@ export async function restoreData(
       const before = filling.get(file.volume);
       filling.set(
         file.volume,
-        step(`restore ${name}`, async () => {
-          await before;
-          entries.set(name, { ...(await putDump(session, target, file, item)), kind: 'dump' });
-        }),
+        step(
+          `restore ${name}`,
+          async () => {
+            await before;
+            entries.set(name, { ...(await putDump(session, target, file, item)), kind: 'dump' });
+          },
+          { target: name },
+        ),
       );
     } else servers.push({ ...one, target });
   }

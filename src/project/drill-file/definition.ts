@@ -321,6 +321,13 @@ const Fields = z.strictObject({
     .describe('services that must not run in a drill, with the reason'),
   rto: Duration.optional().describe('how long a recovery may take'),
   rpo: Duration.optional().describe('how old the restored data may be'),
+  plan: z
+    .strictObject({
+      contacts: texts.optional().describe('whom to call, one line for each'),
+      keys: texts.optional().describe('where the keys and passwords are kept; never their values'),
+    })
+    .optional()
+    .describe('text for the recovery plan of `export --format plan`'),
   tags: z.array(z.enum(['smoke', 'nightly', 'weekly'])).optional(),
 });
 export const BackupDrill = Fields.superRefine(

@@ -27,6 +27,7 @@ const Entry = z
       .optional()
       .describe('causes the accident: a line for the shell of the service, or a list of arguments'),
     restore: texts.optional().describe('the restore targets that repair the accident'),
+    symptom: text.optional().describe('for the recovery plan: how people recognise this failure'),
     skip: text.optional().describe('leaves this failure out, for this reason'),
     rto: Duration.optional().describe('default: the `rto` of the drill'),
     rpo: Duration.optional().describe('default: the `rpo` of the drill'),

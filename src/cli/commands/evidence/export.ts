@@ -12,6 +12,7 @@ import { gatherReports } from '../../../records/evidence/export/reports.ts';
 import { readRunView, type RunView } from '../../../records/evidence/export/view.ts';
 import { LEDGER_FILE } from '../../../records/evidence/format/files.ts';
 import { updateHistory } from '../../../records/nights/overview/update.ts';
+import { utcNow } from '../../../support/clock.ts';
 import { count } from '../../../support/count.ts';
 import { usage } from '../../../support/errors.ts';
 import { asReachedHere } from '../../../support/project.ts';
@@ -24,9 +25,13 @@ const FORMATS: Readonly<Record<string, (view: RunView) => string>> = {
 };
 /** Joins whole runs. Every other format describes one run. */
 const REPORTS = 'reports';
+/** Describes a project, by the latest run of each drill. */
+const PLAN = 'plan';
 
 const examples = `
 Examples:
+  swarm-drill export reports --format plan --output recovery-plan.html
+                     what to type for which failure; a name that ends with .md gives Markdown
   swarm-drill export reports/latest --format page --output run.html
   swarm-drill export reports --format page --from 2026-07-01 --to 2026-09-30 --output period.html
   swarm-drill export downloads --format reports --ledger-branch swarm-drill-ledger --output evidence
@@ -35,6 +40,7 @@ Examples:
 interface Options {
   readonly format: string;
   readonly output?: string;
+  readonly project?: string;
   readonly from?: string;
   readonly to?: string;
   readonly at?: string;
@@ -43,22 +49,23 @@ interface Options {
 
 export const exportSubcommand = new Command('export')
   .description(
-    'export evidence for auditors, as a printable page or for compliance tools (OSCAL, CycloneDX); can also collect all CI runs in one directory',
+    'export the recovery plan, or evidence for auditors as a printable page or for compliance tools (OSCAL, CycloneDX); can also collect all CI runs in one directory',
   )
   .argument(
     '<directory...>',
-    'run directory, e.g. reports/latest; with --from and --to: the reports directory; with --format reports: directories of downloaded CI artifacts',
+    'run directory, e.g. reports/latest; with --format plan, or --from and --to: the reports directory; with --format reports: directories of downloaded CI artifacts',
   )
   .addOption(
     new Option('--format <format>', 'output format')
-      .choices([...Object.keys(FORMATS), REPORTS])
+      .choices([PLAN, ...Object.keys(FORMATS), REPORTS])
       .makeOptionMandatory(),
   )
+  .option('--project <name>', 'with --format plan: the stack or Compose project (default: the only one)')
   .option('--from <date>', 'first day of a period, e.g. 2026-07-01; only with --format page', parseDate)
   .option('--to <date>', 'last day of a period, e.g. 2026-09-30', parseDate)
   .option(
     '--at <UTC>',
-    'with --from and --to: check for overdue runs up to this time (default: now)',
+    'with --format plan, or --from and --to: check for overdue runs up to this time (default: now)',
     parseTime,
   )
   .addOption(ledgerBranchOption())
@@ -68,6 +75,8 @@ export const exportSubcommand = new Command('export')
   )
   .addHelpText('after', examples)
   .action(async (directories: string[], options: Options) => {
+    if (options.project !== undefined && options.format !== PLAN)
+      throw usage('--project works only with --format plan', 'Omit --project.');
     if (options.format === REPORTS) return exportReports(directories, options);
     const [directory = '', ...others] = directories;
     if (others.length > 0)
@@ -75,7 +84,8 @@ export const exportSubcommand = new Command('export')
         `expected one directory, got ${directories.length}`,
         'Pass only one directory. To export several runs, repeat the command for each run.',
       );
-    const text = await render(directory, options);
+    const isPlan = options.format === PLAN && options.from === undefined && options.to === undefined;
+    const text = await (isPlan ? renderPlan : render)(directory, options);
     if (options.output === undefined) process.stdout.write(text);
     else await writeFile(options.output, text);
   });
@@ -106,6 +116,20 @@ async function exportReports(
     console.log(
       `skipped, because these runs were never pushed to the ledger branch: ${unknown.join(', ')}\nwhat to do: Explain the missing runs under \`pauses\` in evidence.yml.`,
     );
+}
+
+/** Only the plan loads the drills, which takes longer than any other export. */
+async function renderPlan(
+  reports: string,
+  { project, output = '', at = utcNow() }: Options,
+): Promise<string> {
+  const [{ findDrills }, { buildPlan }, { renderPlanMarkdown, renderPlanPage }] = await Promise.all([
+    import('../../../runner/select/drill-files.ts'),
+    import('../../../operations/plan/plan.ts'),
+    import('../../../operations/plan/render.ts'),
+  ]);
+  const plan = await buildPlan(await findDrills([]), { reports, project, now: at });
+  return (/\.(md|markdown)$/i.test(output) ? renderPlanMarkdown : renderPlanPage)(plan);
 }
 
 async function render(directory: string, { format, from, to, at }: Options): Promise<string> {

@@ -12,8 +12,8 @@ import { type Deployment, servicesOf, type Session } from '../../../pipeline/dep
 import { holdServices } from '../../../pipeline/deploy/deploy.ts';
 import type { AffectedServices } from '../../../project/drill-file/affected-services.ts';
 import { seconds } from '../../../support/clock.ts';
-import { commandLine } from '../../../support/program/shell.ts';
-import { operatorCommand, step, type StepOptions, withoutFacts } from '../../../support/trace.ts';
+import { step, withoutFacts } from '../../../support/trace.ts';
+import type { Commands } from './commands.ts';
 
 /** @param session with only the affected services */
 export const existingDeployment = (session: Session, affected: AffectedServices): Deployment => ({
@@ -56,7 +56,11 @@ async function holdTasks(session: Session): Promise<void> {
 }
 
 /** Deploys the stacks if they are gone, with every service held back. @returns whether they were gone */
-export async function deployAgain(session: Session, externals: readonly ReadValue[]): Promise<boolean> {
+export async function deployAgain(
+  session: Session,
+  externals: readonly ReadValue[],
+  commands: Commands,
+): Promise<boolean> {
   const { swarm, stacks } = session;
   // The files of the project are still on the nodes, and the application may have changed them.
   const again = { ...session, ofProject: [] };
@@ -85,32 +89,14 @@ export async function deployAgain(session: Session, externals: readonly ReadValu
   const there = { secret: secrets, config: configs };
   const lost = externals.filter(({ kind, name }) => !there[kind].some(({ Spec }) => Spec.Name === name));
   const hasNetworks = externalNetworksOf(stacks).every((name) => networks.some(({ Name }) => Name === name));
-  await step('deploy the stacks again', () =>
-    withoutFacts(async () => {
-      await holdServices(session);
-      await deploymentOf(again).deploy(lost, hasNetworks ? [] : stacks);
-    }),
+  await step(
+    'deploy the stacks again',
+    () =>
+      withoutFacts(async () => {
+        await holdServices(session);
+        await deploymentOf(again).deploy(lost, hasNetworks ? [] : stacks);
+      }),
+    commands.deploy(lost, hasNetworks ? [] : externalNetworksOf(stacks)),
   );
   return true;
-}
-
-/** Returns what an operator types to restore. @param only the targets, unless it is everything on empty nodes */
-export function restoreCommand({ swarm }: Session, only?: readonly string[]): StepOptions {
-  const options = only ? ` ${commandLine(only.flatMap((name) => ['--only', name]))} --set-aside` : '';
-  return operatorCommand(
-    swarm.managers[0] ?? { name: 'the machine' },
-    `swarm-drill restore <drill of your stored backup>${options}`,
-  );
-}
-
-/** Returns what an operator types to start everything. */
-export function startCommand({ swarm, stacks }: Session): StepOptions {
-  const lines = stacks.map(({ name, files, project }) =>
-    commandLine(
-      project
-        ? ['docker', 'compose', '-p', name, 'up', '-d']
-        : ['docker', 'stack', 'deploy', ...files.flatMap((file) => ['--compose-file', file]), name],
-    ),
-  );
-  return operatorCommand(swarm.managers[0] ?? { name: 'the machine' }, lines.join(' && '));
 }

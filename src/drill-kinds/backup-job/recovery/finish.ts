@@ -11,7 +11,7 @@ import { adviceOf } from '../../../model/finding.ts';
 import { minutes } from '../../../support/clock.ts';
 import { DrillError, finding, reasonOf } from '../../../support/errors.ts';
 import { waitUntil } from '../../../support/poll.ts';
-import { operatorCommand, reportFact, step, withoutFacts } from '../../../support/trace.ts';
+import { reportFact, step, withoutFacts } from '../../../support/trace.ts';
 import type { Recovery } from './recovery.ts';
 
 /** @throws DrillError a finding, if a node or a service will not come back */
@@ -23,13 +23,8 @@ export async function finishRecovery(recovery: Recovery): Promise<void> {
   reportFact({ event: 'adapted', differences: await deploymentOf(session).describeChanges() });
   await recovery.prepareNodes();
   const { swarm } = session;
-  const [machine] = swarm.managers;
   if (!orchestratorOf(session).hasNodes)
-    return step(
-      'look at the containers',
-      () => requireRestarted(session, recovery.containers),
-      operatorCommand({ name: 'the machine' }, 'docker compose ps --all'),
-    );
+    return step('look at the containers', () => requireRestarted(session, recovery.containers));
   const settle = async (): Promise<void> => {
     await swarm.ready(minutes(2));
     // A new node lacks the labels with which the lab lets services start.
@@ -37,11 +32,7 @@ export async function finishRecovery(recovery: Recovery): Promise<void> {
     await awaitOldTasks(session);
     await requireRestarted(session, recovery.containers);
   };
-  await step(
-    'wait for the swarm',
-    settle,
-    operatorCommand(machine ?? { name: 'a manager' }, 'docker node ls && docker service ls'),
-  );
+  await step('wait for the swarm', settle);
 }
 
 /**

@@ -1,6 +1,7 @@
 // The application of a backup job drill from the disaster on: which nodes it has, and what has been restored.
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
+import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import type { Session } from '../../../pipeline/deploy/session.ts';
 import {
   inspectContainers,
@@ -13,7 +14,7 @@ import { joinGroups, type TargetGroup } from '../layout.ts';
 import type { Night } from '../nights/later-night.ts';
 import type { JobDrill } from '../read-job.ts';
 import type { TakenBackup } from '../take-backup.ts';
-import { restoreCommand } from './existing-deployment.ts';
+import { Commands } from './commands.ts';
 import { attachShares, type Share } from './network-storage.ts';
 import { prepareReplacements, replaceNodes } from './replace-nodes.ts';
 import { restoreAll, type RestoredWhole } from './restore-all.ts';
@@ -31,6 +32,9 @@ export class Recovery {
   /** Set if everything was restored on new nodes. */
   whole: RestoredWhole | undefined;
   readonly groups: RestoredGroup[] = [];
+  readonly commands: Commands;
+  /** Whether the job has run after the backup that a restore reads. */
+  hasLaterBackup = false;
   readonly #seeded: Seeded;
   readonly #shares: readonly Share[];
   readonly #recorder: RestoreRecorder;
@@ -51,6 +55,7 @@ export class Recovery {
     this.backup = backup;
     this.containers = parts.containers;
     this.session = seeded.session;
+    this.commands = new Commands(seeded.session);
     this.#seeded = seeded;
     this.#shares = parts.shares;
     this.#recorder = parts.recorder;
@@ -70,10 +75,14 @@ export class Recovery {
 
   /** Does nothing if no node is missing. */
   async replaceNodes(): Promise<void> {
-    const { swarm } = this.session;
-    if (swarm.nodes.length === 0)
-      this.session = { ...this.session, swarm: await this.#recorder.startNodes() };
-    else await replaceNodes(this.session);
+    const { session, commands } = this;
+    if (session.swarm.nodes.length > 0) return replaceNodes(session, this.drill, commands);
+    commands.replacing(session.nodes.nodes);
+    const start = this.#recorder.startNodes;
+    const starting = orchestratorOf(session).hasNodes
+      ? step('start a new swarm', start, commands.newSwarm())
+      : start();
+    this.session = { ...session, swarm: await starting };
   }
 
   /** Gives new nodes their bind mounts and their network storage, also if the user's `recover` started them. */
@@ -103,11 +112,9 @@ export class Recovery {
     if (!groups && isAllLost) {
       const restore = (): Promise<RestoredWhole> =>
         restoreAll(this.session.swarm, this.backup, this.#recorder);
-      // Only a drill with `disaster` lists the commands of its recovery, and a runbook has its own.
-      const isListed = read.drill.disaster !== undefined && !read.runbook;
-      this.whole = await (isListed
-        ? step('restore everything', restore, restoreCommand(this.session))
-        : restore());
+      const { commands, hasLaterBackup } = this;
+      const typed = read.runbook ? commands.follow(read.runbook) : commands.restoreAll(hasLaterBackup);
+      this.whole = await step('restore everything', restore, typed);
       this.session = this.whole.stacks.session;
       return;
     }
@@ -115,7 +122,8 @@ export class Recovery {
     this.beforeRestore ??= await inspectContainers(this.session);
     const group = joinGroups(groups ?? layout.groups);
     const { externals } = this.#seeded;
-    const context = { backup: this.backup, externals, containers: this.containers, recorder: this.#recorder };
+    const { backup, containers, commands } = this;
+    const context = { backup, externals, containers, commands, recorder: this.#recorder };
     this.groups.push({ group, ...(await restoreGroup(this.session, group, context)) });
   }
 }

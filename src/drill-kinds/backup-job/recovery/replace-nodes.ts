@@ -4,52 +4,79 @@ import type { Node } from '../../../lab/swarm/node/node.ts';
 import { putFoldersOnDisk } from '../../../pipeline/deploy/database-folders.ts';
 import { copyFiles, createBindSources } from '../../../pipeline/deploy/host-files.ts';
 import type { PlannedNode } from '../../../pipeline/deploy/nodes.ts';
-import type { Session } from '../../../pipeline/deploy/session.ts';
+import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
 import { forceNewCluster } from '../../../pipeline/restore/recoveries/force-new-cluster.ts';
-import { replaceLostNodes } from '../../../pipeline/restore/recoveries/replace-lost-nodes.ts';
+import { findLostMembers, removeMembers } from '../../../pipeline/restore/recoveries/replace-lost-nodes.ts';
 import { minutes } from '../../../support/clock.ts';
 import { waitUntil } from '../../../support/poll.ts';
-import { operatorCommand, step } from '../../../support/trace.ts';
+import { step } from '../../../support/trace.ts';
 import { sessionOn } from '../../../pipeline/restore/restorer/restore-backup.ts';
+import { groupsOf, joinGroups, targetsOnDisks } from '../layout.ts';
+import type { JobDrill } from '../read-job.ts';
 import type { TakenBackup } from '../take-backup.ts';
+import type { Commands } from './commands.ts';
 
 /** No service starts on the new nodes yet. */
-export async function replaceNodes(session: Session): Promise<void> {
+export async function replaceNodes(session: Session, drill: JobDrill, commands: Commands): Promise<void> {
   const { swarm, nodes } = session;
-  const lost = nodes.nodes.filter(({ name }) => !swarm.nodes.some((node) => node.name === name));
+  const isRunning = ({ name }: PlannedNode): boolean => swarm.nodes.some((node) => node.name === name);
+  const lost = nodes.nodes.filter((one) => !isRunning(one));
   if (lost.length === 0) return;
-  if (swarm.managers.length === 0) return createSwarm(session, lost);
-  if (swarm.managers.length * 2 <= nodes.topology.managers)
-    await step('recover from the lost quorum', () => forceNewCluster(swarm));
-  else
+  commands.replacing(lost);
+  if (swarm.managers.length === 0)
+    return step(
+      'start a new swarm',
+      () => createSwarm(session, lost),
+      commands.newSwarm(nodes.nodes.filter(isRunning)),
+    );
+  const hasQuorum = swarm.managers.length * 2 > nodes.topology.managers;
+  if (hasQuorum)
     await step('wait for a leader', () =>
       waitUntil('a leader', async () => ({ done: await swarm.members() }), { limit: minutes(2) }),
     );
-  await replaceLostNodes(swarm, { moveLabels: false });
-  for (const { name, labels } of lost) await swarm.label(name, labels);
+  else await step('recover from the lost quorum', () => forceNewCluster(swarm), commands.forceCluster());
+  const [started] = await Promise.all([
+    startNodes(session, lost),
+    step(
+      'remove the lost members',
+      async () => removeMembers(swarm, await findLostMembers(swarm)),
+      commands.removeLost(servicesWithDataOn(drill, lost), hasQuorum),
+    ),
+  ]);
+  const join = async (): Promise<void> => {
+    await swarm.joinNodes(started);
+    for (const { name, labels } of lost) await swarm.label(name, labels);
+  };
+  await step('join the replacement nodes', join, commands.join());
+}
+
+const startNodes = ({ swarm }: Session, lost: readonly PlannedNode[]): Promise<Node[]> =>
+  step('start the replacement nodes', () =>
+    swarm.site.startNodes(lost.map(({ name, role }) => ({ name, role }))),
+  );
+
+/** Returns full names. A job is left out, because it runs again when it is changed. */
+function servicesWithDataOn({ read, layout }: JobDrill, lost: readonly PlannedNode[]): string[] {
+  const names = targetsOnDisks(
+    layout,
+    lost.map(({ name }) => name),
+  );
+  const { targets } = joinGroups(groupsOf(layout, names, 'restore'));
+  const users = read.targets.flatMap(({ name, services }) => (targets.includes(name) ? services : []));
+  return servicesOf(read).flatMap(({ fullName, mode }) =>
+    users.includes(fullName) && !mode.endsWith('job') ? fullName : [],
+  );
 }
 
 /** The swarm's state is lost with its managers. The workers keep their volumes. */
-async function createSwarm({ swarm, nodes }: Session, lost: readonly PlannedNode[]): Promise<void> {
+async function createSwarm(session: Session, lost: readonly PlannedNode[]): Promise<void> {
+  const { swarm, nodes } = session;
   const { workers } = swarm;
   const leave = (node: Node): Promise<string> =>
-    step(
-      `${node.name} leaves the lost swarm`,
-      () => node.exec(['docker', 'swarm', 'leave', '--force']),
-      operatorCommand(node, 'docker swarm leave --force'),
-    );
-  const [started] = await Promise.all([
-    step('start the replacement nodes', () =>
-      swarm.site.startNodes(lost.map(({ name, role }) => ({ name, role }))),
-    ),
-    ...workers.map(leave),
-  ]);
+    step(`${node.name} leaves the lost swarm`, () => node.exec(['docker', 'swarm', 'leave', '--force']));
+  const [started] = await Promise.all([startNodes(session, lost), ...workers.map(leave)]);
   const manager = started.find(({ role }) => role === 'manager') as Node;
-  await step(
-    'initialise a new swarm',
-    () => initialiseSwarm(manager),
-    operatorCommand(manager, `docker swarm init --advertise-addr ${manager.address}`),
-  );
+  await step('initialise a new swarm', () => initialiseSwarm(manager));
   swarm.replace(manager);
   await step('join the nodes', () =>
     swarm.joinNodes([...started.filter((one) => one !== manager), ...workers]),

@@ -19,11 +19,12 @@ import {
   type StackContainer,
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { findAffected, findUntouched } from '../../../project/drill-file/affected-services.ts';
-import { step } from '../../../support/trace.ts';
+import { step, withoutFacts } from '../../../support/trace.ts';
 import { sessionOn } from '../../../pipeline/restore/restorer/restore-backup.ts';
 import type { TargetGroup } from '../layout.ts';
 import type { TakenBackup } from '../take-backup.ts';
-import { deployAgain, existingDeployment, restoreCommand, startCommand } from './existing-deployment.ts';
+import type { Commands } from './commands.ts';
+import { deployAgain, existingDeployment } from './existing-deployment.ts';
 import { nameLostData, readBeforeStart } from './restore-all.ts';
 
 /** Targets that were restored on a swarm that has other data. */
@@ -44,6 +45,7 @@ interface Context {
   readonly externals: readonly ReadValue[];
   /** The containers just before the disaster. */
   readonly containers: readonly StackContainer[];
+  readonly commands: Commands;
   readonly recorder: RestoreRecorder;
 }
 
@@ -58,7 +60,8 @@ export async function restoreGroup(
   group: TargetGroup,
   context: Context,
 ): Promise<Omit<RestoredGroup, 'group'>> {
-  const isRedeployed = await deployAgain(session, context.externals);
+  const { commands } = context;
+  const isRedeployed = await deployAgain(session, context.externals, commands);
   const files = { ...selectData(context.backup.data, group, false), servers: [] };
   const survivors =
     isRedeployed && files.mounts.length > 0
@@ -70,13 +73,15 @@ export async function restoreGroup(
       : await step(
           `restore ${group.names.join(', ')}`,
           () => replaceData(session, group, context),
-          restoreCommand(session, group.names),
+          commands.restoreOnly(group.names),
         );
+  // The command that deploys a stack starts it, and so does the one that restores a part of a project.
+  const hasCommand = !orchestratorOf(session).hasNodes && group.names.length === 0;
   if (isRedeployed)
     await step(
       'start the application',
-      () => deploymentOf(session).release(recoveryLimit()),
-      startCommand(session),
+      () => withoutFacts(() => deploymentOf(session).release(recoveryLimit())),
+      hasCommand ? commands.deploy() : {},
     );
   return { ...restored, survivors };
 }

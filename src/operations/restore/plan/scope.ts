@@ -31,5 +31,10 @@ export function scopeOf(job: Job, places: readonly Place[]): Scope {
 export function narrow(job: Job, scope: Scope, ran: ReadonlySet<string>): Job {
   if (!job.only) return job;
   const narrowed = { ...job, targets: selectedTargets(job) };
-  return { ...narrowed, leftOut: new Set([...job.leftOut, ...findUntouched(narrowed, scope, ran)]) };
+  // Swarm keeps wanting a service whose node or volume is lost. One that is stopped on purpose has no replicas.
+  const wanted = orchestratorOf(job).hasNodes
+    ? allServices(job).flatMap(({ fullName, mode }) => (mode.endsWith('job') ? [] : fullName))
+    : [];
+  const untouched = findUntouched(narrowed, scope, new Set([...ran, ...wanted]));
+  return { ...narrowed, leftOut: new Set([...job.leftOut, ...untouched]) };
 }

@@ -17,6 +17,7 @@ interface Span {
   readonly gap?: boolean;
   readonly operation?: StepOperation | undefined;
   readonly command?: StepCommand | undefined;
+  readonly target?: string | undefined;
   readonly start: number;
   end: number;
   ok: boolean;
@@ -74,9 +75,9 @@ function collectPhases(events: readonly JournalEvent[]): PhaseSpan[] {
       if (before) before.end = t;
       open(event.phase, before ? t : 0);
     } else if (event.event === 'step') {
-      const { id, parent, name, harness, operation, command } = event;
+      const { id, parent, name, harness, operation, command, target } = event;
       const state = { start: t, end, ok: false, error: UNFINISHED, waits: [], parts: [] };
-      const span = { name, harness, operation, command, ...state };
+      const span = { name, harness, operation, command, target, ...state };
       (steps.get(parent) ?? current()).parts.push(span);
       steps.set(id, span);
     } else if (event.event === 'step-end') {
@@ -142,7 +143,7 @@ const mergeParallel = (group: readonly Span[]): Span => ({
 });
 
 function toStep(span: Span, phase: Phase, utcAt: (t: number) => string): Step {
-  const { name, harness, gap = false, operation, command, ok, error, start, end } = span;
+  const { name, harness, gap = false, operation, command, target, ok, error, start, end } = span;
   return {
     name,
     phase,
@@ -154,6 +155,7 @@ function toStep(span: Span, phase: Phase, utcAt: (t: number) => string): Step {
     gap,
     ...(operation && { operation }),
     ...(command && { command: { ...command } }),
+    ...(target !== undefined && { target }),
     error,
     waits: sumWaits(span.waits, end),
     parts: span.parts.map((part) => toStep(part, phase, utcAt)),

@@ -1,6 +1,7 @@
 // Replaces lost nodes of a running swarm.
 import { count } from '../../../support/count.ts';
 import { step } from '../../../support/trace.ts';
+import type { Member } from '../../../lab/engine/api.ts';
 import { memberIds } from '../../../lab/swarm/membership.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import { relabel, type NodeLabels } from './relabel.ts';
@@ -24,9 +25,7 @@ export async function replaceLostNodes(
   swarm: Swarm,
   { moveLabels = true }: ReplaceOptions = {},
 ): Promise<NodeLabels> {
-  const alive = await memberIds(swarm.nodes);
-  // By id, because a replacement has the name of the lost node.
-  const lost = (await swarm.members()).filter(({ ID }) => !alive.has(ID));
+  const lost = await findLostMembers(swarm);
   const labels = Object.fromEntries(
     lost.map(({ Description, Spec }) => [Description.Hostname, Spec.Labels ?? {}]),
   );
@@ -36,12 +35,20 @@ export async function replaceLostNodes(
         lost.map(({ Description, Spec }) => ({ name: Description.Hostname, role: Spec.Role })),
       ),
     ),
-    step('remove the lost members', async () => {
-      // In sequence: raft changes one member at a time.
-      for (const member of lost) await removeMember(swarm, member);
-    }),
+    step('remove the lost members', () => removeMembers(swarm, lost)),
   ]);
   await step('join the replacement nodes', () => swarm.joinNodes(replacements));
   if (moveLabels) await relabel(swarm, labels);
   return labels;
+}
+
+/** Compares ids, because a replacement has the name of the lost node. */
+export async function findLostMembers(swarm: Swarm): Promise<Member[]> {
+  const alive = await memberIds(swarm.nodes);
+  return (await swarm.members()).filter(({ ID }) => !alive.has(ID));
+}
+
+/** Removes them in sequence: raft changes one member at a time. */
+export async function removeMembers(swarm: Swarm, members: readonly Member[]): Promise<void> {
+  for (const member of members) await removeMember(swarm, member);
 }

@@ -140,6 +140,7 @@ function listDrills(runs: readonly PeriodRun[]) {
       const lastRecovered = own.findLast(({ result }) => result.verdict === 'recovered');
       return {
         drill,
+        hasFixtures: own.some(({ result }) => result.fixtures),
         runs: own.length,
         recovered: countOf('recovered'),
         failed: countOf('not-recovered'),

@@ -1,4 +1,5 @@
 // What the ledger keeps of each drill: enough for trends and status, so that those read one file and no reports.
+import { usesFixtures } from '../../../pipeline/report/fixtures.ts';
 import type { Run } from '../../../pipeline/report/schema.ts';
 import { listExpected, namesOf } from './as-strict.ts';
 import type { DrillResult } from './ledger.ts';
@@ -27,6 +28,7 @@ export function toDrillResults(run: Pick<Run, 'drills' | 'failures'>): DrillResu
       others: report.sideBySide?.duringRecovery ?? null,
       engine: report.environment?.nodeEngine ?? '',
       size: report.size,
+      ...(usesFixtures(report) && { fixtures: true as const }),
       ...(report.stored?.earlier !== undefined && { earlier: true as const }),
       ...(report.stored?.inParts && { inParts: report.stored.inParts, parts: report.stored.parts ?? [] }),
       // The others of a stored backup are not made each night, and what only lists what is not compared goes when all is.

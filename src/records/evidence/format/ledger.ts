@@ -44,6 +44,8 @@ export const DrillResult = z.object({
   shard: z.string().nullable().describe('e.g. 2/3'),
   /** The checks that it made, by name; of a stored backup, only what its file expects. */
   expected: z.array(z.string()).optional(),
+  /** Its times are those of test data. Lines from before 0.5.0 don't say. */
+  fixtures: z.literal(true).optional(),
   /** It restored an earlier backup than the newest, on request: it is no result of the night. */
   earlier: z.literal(true).optional(),
   /** The entries of which it restores only a part, and how far drills have got with them. */

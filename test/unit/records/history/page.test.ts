@@ -152,7 +152,7 @@ test('never shows an RPO as met when the first write was lost', async () => {
   const results = toDrillResults(buildRun([buildReport(everyWriteLost)]));
   const html = await pageOf(night(MONDAY, results), MONDAY);
   expect(html).toContain(
-    '<figure class="missed"><figcaption>Recovery point (RPA) <strong>at least 21.4 s</strong> <small>RPO 30 s',
+    '<figure class="missed"><figcaption>Recovery point (RPA) <strong>at least 21.4 s</strong> <small>with fixtures, RPO 30 s',
   );
   expect(html).toContain('<td class="num">at least 21.4 s</td>');
 });

@@ -13,6 +13,7 @@ import { buildFindings } from './findings-view.ts';
 import { buildJobOutput } from './job-output-view.ts';
 import { buildFigures } from './objectives-view.ts';
 import { buildParts } from './parts-view.ts';
+import { buildProcedure } from './procedure-view.ts';
 import { buildRecovery } from './recovery-view.ts';
 import { buildRehearsal } from './rehearsal-view.ts';
 import { buildRestore } from './restore-view.ts';
@@ -27,6 +28,7 @@ import { buildProduction } from './production-view.ts';
 
 export function buildDrillView(report: Report) {
   const { environment, topologies, topology, job } = report;
+  const procedure = buildProcedure(report);
   const isProject = (report.stored ?? job)?.isProject === true;
   return {
     ...report,
@@ -52,10 +54,10 @@ export function buildDrillView(report: Report) {
     recovery: buildRecovery(report),
     rehearsals: (report.runbooks ?? []).map((runbook, index) => buildRehearsal(runbook, index + 1)),
     restore: buildRestore(report),
-    // The steps of a drill file load the data through the engine's API, so their commands would be incomplete. With `disaster`, each
-    // step of the recovery names its command, and the list is not folded away.
+    // The steps of a drill file load the data through the engine's API, so their commands would be incomplete.
     runbook: !job && report.stored?.restoreCommand === undefined ? buildRunbook(report) : null,
-    recoveryCommands: job?.disaster && buildRunbook(report),
+    recoveryCommands: job && !procedure && job.disaster && buildRunbook(report),
+    procedure,
     skipped: listSkipped([{ ...job?.disaster, file: report.file }]),
     isPartialLoss: isPartialLoss(job?.disaster),
     runbookTitle: report.runbooks ? "The drill's commands" : 'Runbook',

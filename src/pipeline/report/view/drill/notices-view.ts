@@ -4,6 +4,7 @@ import { describeUntested } from '../../../../support/engine-version.ts';
 import { adviceOf } from '../../../../model/finding.ts';
 import { type CheckResult, isOfKind } from '../../../../model/check.ts';
 import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
+import { usesFixtures } from '../../fixtures.ts';
 import type { Report } from '../../schema.ts';
 import { capitalize } from '../format.ts';
 import { isAboutProduction } from './findings-view.ts';
@@ -122,10 +123,9 @@ const NO_APPLICATION: Notice = {
   next: 'To test that too, run `swarm-drill init <compose file> --from <backup>`',
 };
 
-function describeBasisGap({ basis, production, stored, job, artifacts, startedAt }: Report): Notice[] {
-  const isOfFixtures =
-    !stored && (job !== undefined || artifacts.every(({ createdAt }) => createdAt >= startedAt));
-  if (isOfFixtures)
+function describeBasisGap(report: Report): Notice[] {
+  const { basis, production } = report;
+  if (usesFixtures(report))
     return [
       {
         text: "Production's backups: this drill uses fixtures",

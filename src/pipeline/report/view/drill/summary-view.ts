@@ -4,6 +4,7 @@ import { formatRpa } from '../../../../drill/writes/data-loss.ts';
 import type { CheckKind } from '../../../../model/check-kinds.ts';
 import type { PartFact } from '../../../../model/part.ts';
 import { formatSeconds } from '../../../../support/clock.ts';
+import { usesFixtures } from '../../fixtures.ts';
 import { isPartialLoss, restoredNothing } from '../../job-failure.ts';
 import type { Report } from '../../schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../advice.ts';
@@ -127,6 +128,7 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 
 function describeRecovery(report: Report): Fact {
   const { rtaSeconds } = report.actual;
+  const { notes, ...state } = againstObjective(report, 'RTO');
   return {
     label: 'Recovery time',
     value: formatTime(rtaSeconds),
@@ -134,7 +136,8 @@ function describeRecovery(report: Report): Fact {
       rtaSeconds === null
         ? explainUnmeasured(report)
         : (report.stored?.parts ?? []).flatMap((part) => describePartial(part, report)),
-    ...againstObjective(report, 'RTO'),
+    notes: [...(rtaSeconds !== null && usesFixtures(report) ? ['with fixtures'] : []), ...notes],
+    ...state,
   };
 }
 

@@ -2,6 +2,7 @@
 import { labelOfFailure } from '../../../../drill/failure-class.ts';
 import { VERDICTS } from '../../../../drill/verdict/verdict.ts';
 import type { EarlierResults } from '../../earlier-results.ts';
+import { usesFixtures } from '../../fixtures.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
 import type { FailureClass, FailureRow, Report, Run } from '../../schema.ts';
 import { listRefusals, listWarnings } from '../drill/notices-view.ts';
@@ -33,6 +34,7 @@ export function buildFailureTable(
       reason: row.verdict !== 'recovered' && { text: capitalize(briefReason(report)) },
       caveats: listCaveats(report),
       isPartial: report.stored?.inParts !== undefined,
+      hasFixtures: row.rtaSeconds !== null && usesFixtures(report),
       others: row.othersDuringRecovery ? `next to ${formatOthers(row.othersDuringRecovery)}` : false,
       earlier: earlier.get(row.drill) ?? [],
     })),
@@ -87,6 +89,7 @@ export function buildFailureView(one: FailureClass, { drills }: Run, earlier: Ea
       longestStep: dominant && { ...dominant, share: formatShare(dominant.seconds, row.rtaSeconds ?? 0) },
     })),
     failure: labelOfFailure(one.failure),
+    allHaveFixtures: table.rows.every(({ hasFixtures, rtaSeconds }) => hasFixtures || rtaSeconds === null),
     engines,
     methods: [...byMethod].map(([method, rows]) => ({
       method,

@@ -71,6 +71,7 @@ function buildChart({ label, of, objective }: Series, drawn: readonly DrillResul
     label,
     last: last === null ? NOT_MEASURED : `${isAtLeast ? 'at least ' : ''}${format(last)}`,
     note: [
+      ...(isTime && last !== null && drawn.at(-1)?.fixtures ? ['with fixtures'] : []),
       ...(recent && recent.count > 1 && isTime ? [`p95 ${format(recent.p95)}`] : []),
       ...(objective ? [`${objective.toUpperCase()} ${formatObjective(asked)}`] : []),
     ].join(', '),

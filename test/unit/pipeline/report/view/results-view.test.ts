@@ -16,11 +16,11 @@ const rows = resultRowsOf(page);
 test('has one row for each drill, the worst first, even if its kind of failure has green drills too', () => {
   expect(rows).toHaveLength(9);
   expect(rows.slice(0, 3)).toEqual([
-    'shop-job.data-node-lost.worker-1 Loss of a node with data Table orders: 3 rows are missing. Not recovered 38.5 s of 90 s 20 of 520 data age 19.8 s of 30 s was 23.0 s',
+    'shop-job.data-node-lost.worker-1 Loss of a node with data Table orders: 3 rows are missing. Not recovered 38.5 s of 90 s with fixtures 20 of 520 data age 19.8 s of 30 s was 23.0 s',
     expect.stringMatching(
       /^shop-job.node-cut-off.worker-2 .* The drill did not finish: .* Inconclusive not measured – –$/,
     ),
-    'shop-job Loss of every node after the backup job Recovered 38.5 s of 90 s 20 of 520 data age 19.8 s of 30 s was 37.0 s',
+    'shop-job Loss of every node after the backup job Recovered 38.5 s of 90 s with fixtures 20 of 520 data age 19.8 s of 30 s was 37.0 s',
   ]);
 });
 
@@ -41,8 +41,8 @@ test('marks each objective that was missed', () => {
   const report = buildReport(recoveredSample());
   const rowWith = (rtoSeconds: number, rpoSeconds: number) =>
     resultRowsOf(pageOf({ ...report, objectives: { rtoSeconds, rpoSeconds } }))[0];
-  expect(rowWith(10, 30)).toContain('38.5 s of 10 s missed 20 of 520 data age 19.8 s of 30 s –');
-  expect(rowWith(90, 5)).toContain('38.5 s of 90 s 20 of 520 data age 19.8 s of 5 s missed');
+  expect(rowWith(10, 30)).toContain('38.5 s of 10 s missed with fixtures 20 of 520 data age 19.8 s of 30 s –');
+  expect(rowWith(90, 5)).toContain('38.5 s of 90 s with fixtures 20 of 520 data age 19.8 s of 5 s missed');
 });
 
 test('says that a time is that of a partial restore, or of an earlier backup', () => {

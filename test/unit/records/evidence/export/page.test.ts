@@ -198,7 +198,7 @@ test('shows on the page of a period the population, findings with remediation, a
   const open = textOf(renderPeriodPage(await readPeriod(reports.path, '2026-11-23', '2026-11-30')));
   for (const expected of [
     '4 runs started, 3 ended, 1 recovered completely',
-    'total-loss 3 1 1 1 2026-11-24',
+    'total-loss with fixtures 3 1 1 1 2026-11-24',
     '1 run started and did not end: 2026-11-26T02-15-07Z',
     '3 runs not reviewed',
     '1 finding open',

@@ -1,0 +1,72 @@
+// What people need before they start a recovery. It names keys and secrets, and never has their values.
+import { readFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { describeNode, isPinned } from '../../drill-kinds/backup-job/recovery/node-names.ts';
+import { listExternalValues } from '../../pipeline/deploy/externals.ts';
+import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
+import type { Report } from '../../pipeline/report/schema.ts';
+import { isWithin } from '../../project/mounts/project.ts';
+import { count } from '../../support/count.ts';
+import { PROJECT } from '../../support/project.ts';
+import type { Project } from './project.ts';
+
+export interface Need {
+  readonly term: string;
+  readonly text: string;
+}
+
+const list = (items: readonly string[]): string => [...new Set(items)].join(', ');
+const shownPath = (path: string): string => (isWithin(path, PROJECT) ? relative(PROJECT, path) : path);
+
+/** @param last the last report of the stored backup */
+export async function listNeeds({ failures, stored }: Project, last: Report | undefined): Promise<Need[]> {
+  const ofJob = failures[0].job.read;
+  const stacks = stored?.read.knownStacks ?? ofJob.stacks;
+  const machine = await stored?.drill.plan.ofMachine?.();
+  const written = [stored?.read, ...failures.map(({ job }) => job.read)].flatMap(
+    (one) => one?.drill.plan ?? [],
+  );
+  const lines = (field: 'contacts' | 'keys'): string =>
+    [...new Set(written.flatMap((one) => one[field] ?? []))].join('; ');
+  const forecast = last?.stored?.restoreForecast?.requirements ?? [];
+  const needs = {
+    Contacts: lines('contacts'),
+    Backup:
+      list((last?.stored?.sources ?? []).map(({ repository }) => repository)) ||
+      (stored ? `See \`from\` in ${shownPath(stored.drill.file)}.` : ''),
+    'Files that git lacks': list((machine?.files ?? []).map(shownPath)),
+    Variables: list(machine?.variables ?? []),
+    Secrets: list(listExternalValues(stacks).map(({ kind, name }) => `${kind} ${name}`)),
+    'Keys are kept': lines('keys'),
+    Images: list(stacks.flatMap(({ services }) => services.map(({ image }) => image)).filter(Boolean)),
+    Machines: describeMachines(ofJob),
+    'Also needed': forecast
+      .filter(({ subject }) => subject !== 'engine' && !subject.startsWith('variable '))
+      .map(({ subject, detail }) => `${subject}: ${detail}`)
+      .join('; '),
+    'swarm-drill': await describeInstallation(machine?.packages ?? []),
+  };
+  return Object.entries(needs).flatMap(([term, text]) => (text === '' ? [] : { term, text }));
+}
+
+function describeMachines(read: ReadDrill): string {
+  if (!orchestratorOf(read).hasNodes) return 'One machine with Docker and Compose.';
+  const { managers, workers } = read.nodes.topology;
+  const nodes = [count(managers, 'manager'), ...(workers > 0 ? [count(workers, 'worker')] : [])].join(
+    ' and ',
+  );
+  const pinned = read.nodes.nodes.filter((node) => isPinned(node, read));
+  const pins = pinned.map((node) => ` One is the ${describeNode(node, read)}.`).join('');
+  const reach =
+    read.nodes.nodes.length > 1 ? ' The manager on which you type needs ssh access to the others.' : '';
+  return `${nodes}, with Docker and the disks that the services mount.${pins}${reach}`;
+}
+
+async function describeInstallation(packages: readonly string[]): Promise<string> {
+  const manifest = await readFile(join(PROJECT, 'package.json'), 'utf8').catch(() => '');
+  const install = manifest.includes('"swarm-drill"')
+    ? '`npm ci`'
+    : '`npm install --save-dev --allow-git=root <git URL of swarm-drill>`';
+  return `Install ${list(['Node.js 26', 'git', ...packages])}. Clone this project, add the files that git lacks, and run ${install} in it.`;
+}

@@ -1,0 +1,122 @@
+// Builds the recovery plan of a project from its drill files, and from the latest runs of its drills.
+import { relative } from 'node:path';
+import type { Drill } from '../../drill/plan.ts';
+import { DRILL_VARIABLE } from '../../model/failure.ts';
+import type { Report } from '../../pipeline/report/schema.ts';
+import { formatVariables } from '../../pipeline/report/view/drill/procedure-view.ts';
+import { openGapsOf, refusalsOf } from '../../pipeline/report/view/drill/restore-view.ts';
+import { readHistory } from '../../records/history/history.ts';
+import { loadRules } from '../../records/nights/overview/status/rules.ts';
+import { usage } from '../../support/errors.ts';
+import { commandLine } from '../../support/program/shell.ts';
+import { PROJECT } from '../../support/project.ts';
+import { listNeeds, type Need } from './needs.ts';
+import { findProject, type Project, type StoredDrill } from './project.ts';
+import { HISTORY_DAYS } from './real-backup.ts';
+import { readReportsSince, readResults, type Result, standingOf } from './results.ts';
+import { listSections, type Section } from './sections.ts';
+
+export interface RecoveryPlan {
+  readonly name: string;
+  /** UTC. */
+  readonly madeAt: string;
+  /** What would keep every restore from working. */
+  readonly alerts: readonly string[];
+  readonly sections: readonly Section[];
+  readonly needs: readonly Need[];
+  /** Lines for a shell. */
+  readonly variables: string;
+}
+
+interface PlanOptions {
+  /** The directory of all runs. */
+  readonly reports: string;
+  /** The name of a stack or Compose project. Default: the only one. */
+  readonly project: string | undefined;
+  /** UTC. */
+  readonly now: string;
+}
+
+/** @param drills all of the project's directory @throws DrillError `usage` */
+export async function buildPlan(drills: readonly Drill[], options: PlanOptions): Promise<RecoveryPlan> {
+  const { reports, now } = options;
+  const project = findProject(drills, options.project);
+  const { failures, stored } = project;
+  const history = await readHistory(reports);
+  if (history.drillNames.size === 0)
+    throw usage(
+      `found no runs in the directory ${reports}`,
+      'Run the drills first. Pass the directory of all runs, such as `reports`, and not that of one run.',
+    );
+  const names = [...failures, ...(stored ? [stored] : [])].map(({ drill }) => drill.name);
+  const results = await readResults(history, names, { rules: await loadRules(history, undefined), now });
+  const ofStored = stored && results.get(stored.drill.name);
+  const since = Date.parse(now) - HISTORY_DAYS * 86_400_000;
+  const recent = stored ? await readReportsSince(history, stored.drill.name, since) : [];
+  const sections = listSections(project, results, {
+    proven: ofStored?.proven,
+    recent: recent.length > 0 ? recent : [ofStored?.last ?? []].flat(),
+  });
+  const variables = sections.flatMap(({ procedure }) => Object.entries(procedure?.variables ?? {}));
+  return {
+    name: project.name,
+    madeAt: now,
+    alerts: [
+      ...(stored && ofStored ? judgeStored(project, stored, ofStored) : [lacksStored(project)]),
+      ...project.unloaded.map(
+        ({ name, reason }) => `This plan lacks the drill ${name}, which can't be loaded: ${reason}`,
+      ),
+    ],
+    sections,
+    needs: await listNeeds(project, ofStored?.last),
+    variables: formatVariables(
+      Object.fromEntries(variables),
+      stored && { [DRILL_VARIABLE]: commandLine([stored.drill.name]) },
+    ),
+  };
+}
+
+function lacksStored({ failures: [{ job }] }: Project): string {
+  const [stack] = job.read.stacks;
+  const init = commandLine([
+    'npx',
+    'swarm-drill',
+    'init',
+    relative(PROJECT, stack?.files[0] ?? ''),
+    ...(stack?.project ? ['--compose'] : []),
+  ]);
+  return `No step below can restore data yet: that needs a drill of your stored backup, and this project has none. Write it with \`${init} --from <address of the backup>\`, run it, and export this plan again.`;
+}
+
+function judgeStored(
+  { failures }: Project,
+  { drill, read }: StoredDrill,
+  { status, last }: Result,
+): string[] {
+  const { word, reason } = standingOf(status);
+  const filesOf = (stacks: typeof read.stacks): string =>
+    stacks.flatMap(({ files }) => files.map((file) => relative(PROJECT, file))).join(', ');
+  const [deployed, real] = [filesOf(failures[0].job.read.stacks), filesOf(read.stacks)];
+  const isComparable = read.stacks.length > 0 && !read.stacks.some(({ backedUp }) => backedUp);
+  return [
+    ...(word === '' ? [] : [`The stored backup is not proven. ${reason}`]),
+    ...(read.runbook
+      ? [
+          `${drill.name} restores with your runbook. Follow ${relative(PROJECT, read.runbook.file)} wherever a step runs \`swarm-drill restore\`.`,
+        ]
+      : []),
+    ...(last ? describeForecast(last) : []),
+    ...(isComparable && deployed !== real
+      ? [
+          `Production has other compose files than the drill of the backup job. Wherever a step names ${deployed}, use ${real}.`,
+        ]
+      : []),
+  ];
+}
+
+const describeForecast = (report: Report): string[] => [
+  ...refusalsOf(report).map(({ subject, detail, fix = '' }) =>
+    `A restore would refuse to start: ${subject}: ${detail}. ${fix}`.trim(),
+  ),
+  ...openGapsOf(report).map(({ subject }) => `A restore would skip ${subject}.`),
+];

@@ -1,0 +1,159 @@
+// One section of the plan for each failure: whether it is proven, what it costs, and what to type.
+import { CASES } from '../../drill-kinds/backup-job/applicable.ts';
+import { hasCases } from '../../drill-kinds/backup-job/select-failures.ts';
+import { isPartialLoss } from '../../pipeline/report/job-failure.ts';
+import type { Report } from '../../pipeline/report/schema.ts';
+import { findProcedure, type Procedure } from '../../pipeline/report/view/drill/procedure-view.ts';
+import {
+  capitalize,
+  formatObjective,
+  formatTime,
+  NOT_MEASURED,
+  pluralize,
+} from '../../pipeline/report/view/format.ts';
+import { FAILURE_NAMES } from '../../project/drill-file/failure-fields.ts';
+import { namedIn } from '../../pipeline/restore/swarm/file.ts';
+import { formatAge } from '../../support/clock.ts';
+import type { FailureDrill, Project } from './project.ts';
+import { type IsAffected, isSameTarget, longestGap, restoreSeconds } from './real-backup.ts';
+import { type Result, type Standing, standingOf, untested } from './results.ts';
+import { type Symptom, symptomOf } from './symptoms.ts';
+
+export interface Section extends Symptom {
+  readonly standing: Standing;
+  /** The date of its last recovery. */
+  readonly proven: string;
+  readonly time: string;
+  /** How `time` was found. */
+  readonly timeBasis: string;
+  readonly loss: string;
+  readonly warnings: readonly string[];
+  readonly procedure: Procedure | undefined;
+}
+
+/** The drills of the stored backup. */
+export interface RealBackup {
+  /** The last that recovered. */
+  readonly proven: Report | undefined;
+  /** The recent ones, newest first. */
+  readonly recent: readonly Report[];
+}
+
+export function listSections(
+  project: Project,
+  results: ReadonlyMap<string, Result>,
+  real: RealBackup,
+): Section[] {
+  const tested = project.failures.map((one) => ({
+    name: one.failure.name,
+    section: toSection(one, results.get(one.drill.name) as Result, project, real),
+  }));
+  const rank = ({ name }: { readonly name: string }): number => [...FAILURE_NAMES, name].indexOf(name);
+  return [...tested, ...listUntested(project)]
+    .sort((a, b) => rank(a) - rank(b))
+    .map(({ section }) => section);
+}
+
+/** Returns the failures that apply to the application, and that no drill has. */
+function listUntested({ failures }: Project): { name: string; section: Section }[] {
+  const [{ job }] = failures;
+  return FAILURE_NAMES.filter((name) => !failures.some(({ failure }) => failure.name === name)).flatMap(
+    (name) => {
+      const cases = CASES[name](job);
+      const skipped = failures.flatMap((one) => one.skipped).find((one) => one.name === name);
+      const reason = skipped
+        ? `${capitalize(skipped.reason)}.`
+        : `Add \`${name}\` or \`all\` to \`disaster\` in the drill file.`;
+      return (hasCases(cases) ? cases : []).map((one) => ({
+        name,
+        section: {
+          ...symptomOf({ ...one, name }, job.read),
+          standing: untested(reason),
+          proven: 'never',
+          time: NOT_MEASURED,
+          timeBasis: '',
+          loss: NOT_MEASURED,
+          warnings: [],
+          procedure: undefined,
+        },
+      }));
+    },
+  );
+}
+
+function toSection(
+  drill: FailureDrill,
+  { status, proven, last }: Result,
+  { stored }: Project,
+  real: RealBackup,
+): Section {
+  const symptom = symptomOf(drill.failure, drill.job.read);
+  const report = proven ?? last;
+  const found = report && findProcedure(report);
+  const restored = (proven?.artifacts ?? []).map(({ name }) => name.split(': ')[0] ?? '');
+  const isWhole = drill.failure.name !== 'own' && !isPartialLoss(drill.failure);
+  const isAffected: IsAffected | undefined =
+    isWhole || restored.length > 0
+      ? (target) => isWhole || restored.some((one) => isSameTarget(one, target))
+      : undefined;
+  const known = real.recent[0]?.stored?.intervals?.map(({ target }) => target);
+  const unknown = restored.filter((one) => known?.some((target) => isSameTarget(one, target)) === false);
+  const hasState = isWhole && stored !== undefined && namedIn(stored.read.drill) !== undefined;
+  const warnings = [
+    !found &&
+      status.state !== 'never ran' &&
+      `No report has its commands. Run \`npx swarm-drill run ${status.drill}\`.`,
+    found && !proven && 'These commands come from a drill that did not recover, and may be incomplete.',
+    drill.failure.isOwnRecovery &&
+      'The recovery is code in the drill file, which may do more than these steps.',
+    unknown.length > 0 &&
+      `The drill of the stored backup has no restore target named ${unknown.join(' or ')}.`,
+    proven?.job?.disaster?.notTested,
+  ];
+  return {
+    ...symptom,
+    standing: standingOf(status),
+    proven: status.lastRecovered?.at.slice(0, 10) ?? 'never',
+    ...describeTime(proven, isAffected && real.proven && restoreSeconds(real.proven, isAffected)),
+    loss: isAffected ? (symptom.loss ?? describeGap(real, isAffected)) : describeLostWrites(proven),
+    warnings: warnings.filter((one) => typeof one === 'string'),
+    procedure: found && hasState ? fromSwarmState(found) : found,
+  };
+}
+
+/** @param ofBackup the seconds that the restore of the real data adds */
+function describeTime(
+  report: Report | undefined,
+  ofBackup: number | undefined,
+): Pick<Section, 'time' | 'timeBasis'> {
+  const seconds = report?.actual.rtaSeconds ?? null;
+  if (seconds === null) return { time: NOT_MEASURED, timeBasis: '' };
+  if (ofBackup === undefined) return { time: formatTime(seconds), timeBasis: 'with fixtures' };
+  return {
+    time: `about ${formatObjective(Math.ceil(seconds + ofBackup))}`,
+    timeBasis: `estimate: ${formatTime(seconds)} with fixtures + ${formatTime(ofBackup)} for the real data`,
+  };
+}
+
+function describeGap({ recent }: RealBackup, isAffected: IsAffected): string {
+  const gap = longestGap(recent, isAffected);
+  if (!gap) return 'everything since the last backup';
+  return gap.isLowerBound
+    ? `everything since the last backup: ${formatAge(gap.seconds)} or more`
+    : `up to ${formatAge(gap.seconds)}`;
+}
+
+function describeLostWrites(report: Report | undefined): string {
+  const { lostWrites = null, rpaSeconds = null } = report?.actual ?? {};
+  if (lostWrites === null) return NOT_MEASURED;
+  return lostWrites === 0
+    ? 'none'
+    : `${pluralize(lostWrites, 'write')} of the last ${formatTime(rpaSeconds)}`;
+}
+
+/** A restore of the swarm's state refuses a new swarm, so the step that starts one is left out. */
+function fromSwarmState({ steps: [, restore, ...others], ...procedure }: Procedure): Procedure {
+  const note = `Do not start a new swarm: this restores the old one first, and needs root. It may print commands that replace the other nodes: run them, and then run it again. ${restore?.note ?? ''}`;
+  const steps = restore ? [{ ...restore, note }, ...others] : [];
+  return { ...procedure, steps: steps.map((one, index) => ({ ...one, number: index + 1 })) };
+}

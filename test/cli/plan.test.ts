@@ -1,0 +1,226 @@
+// `export --format plan` on the example, from a ledger and its reports. test/restore/more/plan.test.ts types a plan on real machines.
+import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import markdownIt from 'markdown-it';
+import { expect, onTestFinished, test } from 'vitest';
+import { stringify } from 'yaml';
+import type { JournalEvent } from '../../src/drill/events.ts';
+import { writeExample } from '../../src/operations/init/example/write-example.ts';
+import { buildReport } from '../../src/pipeline/report/build.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { toDrillResults } from '../../src/records/evidence/format/drill-results.ts';
+import { daysAfter, directoryOf, ledgerText, night, writeBelow } from '../support/history/ledger.ts';
+import { MAIN } from '../support/program.ts';
+import { jobSample } from '../support/report/job.ts';
+import { START, storedSample } from '../support/report/stored.ts';
+
+const PASSWORD = 'lily-of-the-store-7';
+const HOUR = 3600;
+
+const STORED = {
+  stack: { shop: '../example/stack.yml' },
+  from: { restic: '/mnt/restic', env: '../backup.env' },
+  restore: {
+    db: { postgres: '/shop.sql' },
+    uploads: { files: '/uploads' },
+    '/mnt/backups': { empty: 'storage' },
+  },
+  'leave-out': { backup: 'it writes to the storage' },
+};
+
+const command = {
+  on: 'a manager',
+  line: 'npx swarm-drill restore "$DRILL"',
+  note: 'Restore.',
+  variables: { DRILL: 'a drill' },
+};
+
+/** A recovery in 40 s. @param restored the targets that it reads from the backup */
+function ofJob(name: string, restored: readonly string[], changes: Partial<Report> = {}): Report {
+  const report = buildReport(jobSample());
+  const [artifact] = report.artifacts as [Report['artifacts'][0]];
+  const step = report.steps.find(({ phase }) => phase === 'restore') as Report['steps'][0];
+  return {
+    ...report,
+    name,
+    actual: { ...report.actual, rtaSeconds: 40, rpaSeconds: 14.9, lostWrites: restored.length > 0 ? 2 : 0 },
+    artifacts: restored.map((target) => ({ ...artifact, name: `${target}: /file` })),
+    steps: [{ ...step, harness: false, command, parts: [] }],
+    ...changes,
+  };
+}
+
+/** Restores `db` from second 12 to 17, and `uploads` from 12 to 20. @param gaps hours between the last two backups of a target */
+function ofStored(startedAt: string, gaps: Record<string, number | undefined>): Report {
+  const savedAt = daysAfter(startedAt, -2 / 24);
+  const events = storedSample().flatMap((event): JournalEvent | JournalEvent[] => {
+    if (event.event !== 'step' || event.name !== 'restore uploads') return event;
+    const intervals = Object.entries(gaps).map(([target, hours]): JournalEvent => ({
+      t: 12,
+      event: 'backup-interval',
+      target,
+      savedAt,
+      ...(hours !== undefined && { seconds: hours * HOUR }),
+    }));
+    const db: JournalEvent = { ...event, id: 900, name: 'load the dump of db', target: 'db' };
+    return [
+      ...intervals,
+      { ...event, target: 'uploads' },
+      db,
+      { t: 17, event: 'step-end', id: 900, error: null },
+    ];
+  });
+  return { ...buildReport(events), startedAt };
+}
+
+interface Setting {
+  /** The reports of each run, by its start. */
+  readonly runs: Readonly<Record<string, readonly Report[]>>;
+  /** Lines for the job's drill file. */
+  readonly lines?: string;
+  readonly files?: Readonly<Record<string, string>>;
+}
+
+const WITH_STORED = {
+  'drills/shop.drill.yml': stringify(STORED),
+  'backup.env': `RESTIC_PASSWORD=${PASSWORD}\n`,
+};
+
+async function project({
+  runs,
+  lines = 'disaster: [total-loss, volume-removed, power-cut]',
+  files = {},
+}: Setting) {
+  const cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-plan-'));
+  onTestFinished(() => rm(cwd, { recursive: true }));
+  await writeExample(cwd);
+  await rm(join(cwd, 'drills/example-typescript.drill.ts'));
+  await appendFile(join(cwd, 'drills/example.drill.yml'), `${lines}\n`);
+  for (const [path, text] of Object.entries(files)) await writeFile(join(cwd, path), text);
+  const entries = Object.entries(runs).flatMap(([at, drills]) =>
+    night(at, toDrillResults({ drills: [...drills], failures: [] })),
+  );
+  await writeBelow(cwd, 'reports/ledger.jsonl', ledgerText(entries));
+  for (const [at, reports] of Object.entries(runs))
+    for (const report of reports)
+      await writeBelow(cwd, `reports/${directoryOf(at)}/${report.name}/report.json`, JSON.stringify(report));
+  const run = (...words: string[]) =>
+    execa(process.execPath, [MAIN, 'export', 'reports', '--format', 'plan', ...words], {
+      cwd,
+      reject: false,
+    });
+  const plan = async (at = daysAfter(START, 0.5)): Promise<string> => {
+    expect(await run('--at', at, '--output', 'plan.md')).toMatchObject({ exitCode: 0, stderr: '' });
+    return readFile(join(cwd, 'plan.md'), 'utf8');
+  };
+  return { run, plan };
+}
+
+/** Returns the recovery time, the data loss and the last proof. */
+const row = (plan: string, title: string): string[] =>
+  (plan.split('\n').find((line) => line.includes(`. ${title} | `)) ?? '').slice(0, -2).split(' | ').slice(2);
+
+const section = (plan: string, title: string): string =>
+  plan.split(/^## \d+\. /m).find((text) => text.startsWith(title)) ?? '';
+
+const JOBS = [
+  ofJob('example', ['db', 'uploads']),
+  ofJob('example.volume-removed.db', ['db']),
+  ofJob('example.power-cut', []),
+];
+
+test('without a drill of the stored backup, it says so first, and every time is one of fixtures', async () => {
+  const plan = await (await project({ runs: { [START]: JOBS } })).plan();
+  const [beforeTable] = plan.split('| Failure |');
+  expect(beforeTable).toContain('`npx swarm-drill init example/stack.yml --from <address of the backup>`');
+  expect(row(plan, 'All nodes are lost')).toEqual([
+    '40.0 s (with fixtures)',
+    'everything since the last backup',
+    '2026-12-20',
+  ]);
+  expect(row(plan, 'Power cut')).toEqual(['40.0 s (with fixtures)', 'none', '2026-12-20']);
+  expect(plan).not.toContain('14.9');
+});
+
+test('the estimate adds the time of the affected targets, and the loss is the longest gap of 30 days', async () => {
+  const [old, recent] = [daysAfter(START, -31), daysAfter(START, -10)];
+  const runs = {
+    [old]: [ofStored(old, { db: 96, uploads: 96 })],
+    [recent]: [ofStored(recent, { db: 6, uploads: 30 })],
+    [START]: [...JOBS, ofStored(START, { db: 4, uploads: 24 })],
+  };
+  const plan = await (await project({ runs, files: WITH_STORED })).plan();
+  expect(row(plan, 'All nodes are lost')).toEqual([
+    'about 48 s (estimate: 40.0 s with fixtures + 8.0 s for the real data)',
+    'up to 30 h',
+    '2026-12-20',
+  ]);
+  expect(row(plan, 'The data of db is gone').slice(0, 2)).toEqual([
+    'about 45 s (estimate: 40.0 s with fixtures + 5.0 s for the real data)',
+    'up to 6 h',
+  ]);
+  expect(row(plan, 'Power cut').slice(0, 2)).toEqual(['40.0 s (with fixtures)', 'none']);
+  expect(plan).toContain('DRILL=shop ');
+  expect(plan).toContain('backup.env');
+  expect(plan).not.toContain(PASSWORD);
+});
+
+test('a single backup gives no gap, only a lower bound', async () => {
+  const runs = { [START]: [...JOBS, ofStored(START, { db: undefined, uploads: undefined })] };
+  const plan = await (await project({ runs, files: WITH_STORED })).plan();
+  expect(row(plan, 'All nodes are lost')[1]).toBe('everything since the last backup: 2 h or more');
+});
+
+test('a failure that is red, overdue, skipped or never run says so at its head', async () => {
+  const red = ofJob('example.power-cut', [], { verdict: 'not-recovered', reason: 'two commits are lost' });
+  const { plan } = await project({
+    files: { 'evidence.yml': 'frequency: [{ drill: example, every: 26h }]\n' },
+    runs: { [daysAfter(START, -1)]: JOBS, [START]: [JOBS[0] as Report, red] },
+    lines:
+      'disaster: [total-loss, volume-removed, power-cut, { name: noticed-late, skip: the NAS keeps snapshots }]',
+  });
+  const today = await plan();
+  expect(section(today, 'All nodes are lost')).not.toContain('**');
+  expect(section(today, 'Power cut')).toContain(
+    '**Not recovered.** The last run of example.power-cut says: two commits are lost.',
+  );
+  expect(row(today, 'Power cut')[2]).toBe('2026-12-19 **Not recovered**');
+  expect(section(today, 'The data of uploads is gone')).toContain(
+    '**Untested.** The drill example.volume-removed.uploads has never run.',
+  );
+  expect(section(today, 'Damage is noticed late')).toContain(
+    '**Untested.** The drill file skips it: the NAS keeps snapshots.',
+  );
+  expect(section(today, 'The stack was removed')).toContain('**Untested.** Add `stack-removed`');
+  expect(section(await plan(daysAfter(START, 60)), 'All nodes are lost')).toContain('**Overdue.**');
+});
+
+test('the text of the drill file stays text, and the page needs no network', async () => {
+  const text = '<img src=x> | *Ann* [a](b) & co';
+  const { plan, run } = await project({
+    runs: { [START]: JOBS },
+    lines: stringify({
+      plan: { contacts: text, keys: ['in the safe'] },
+      disaster: [{ name: 'total-loss', symptom: text }],
+    }),
+  });
+  const escaped = '&lt;img src=x&gt; | *Ann* [a](b) &amp; co';
+  const rendered = markdownIt({ html: true }).render(await plan());
+  expect(rendered).toContain(`<td>${escaped}</td>`);
+  expect(rendered).toContain(`<strong>Contacts:</strong> ${escaped}`);
+  expect(rendered).toContain('<strong>Keys are kept:</strong> in the safe');
+  const { stdout: page } = await run();
+  expect(page).toContain('&lt;img');
+  expect(page).not.toMatch(/<img|<link(?![^>]*data:)|<script[^>]* src=|@import/);
+});
+
+test('refuses an unknown project, and a directory without runs', async () => {
+  const { run } = await project({ runs: {} });
+  expect(await run()).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('found no runs') });
+  expect(await run('--project', 'blog')).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringContaining('one of these: shop'),
+  });
+});
