@@ -1,10 +1,12 @@
 // Archives of `tar --listed-incremental`: each has only what changed since the one before, back to a full one.
-import { DrillError, finding } from '../../support/errors.ts';
+import { causesOf, DrillError, finding } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { UNPACK_CHAIN } from './tar.ts';
 
+/** Also once `explainArchive` has put it into its own words. */
 export const isIncremental = (error: unknown): error is DrillError =>
-  error instanceof DrillError && error.code === 'archive-incomplete';
+  error instanceof DrillError &&
+  causesOf(error).some((one) => one instanceof DrillError && one.code === 'archive-incomplete');
 
 export interface Chain {
   /** Names of the archives of the same job before it, the newest first. */
@@ -33,7 +35,7 @@ export async function explainChain(error: DrillError, { earlier, list, local }: 
     );
   }
   return finding('is an incremental archive, but there is no earlier full archive', {
-    code: error.code,
+    code: 'archive-damaged',
     hint: 'Take a full backup now, because unchanged files cannot be restored without one. Make the backup job keep each full archive as long as an incremental archive depends on it.',
   });
 }
