@@ -22,6 +22,7 @@ import { parts } from './parts.ts';
 import { productionManifest } from './production-manifest.ts';
 import { projects } from './projects.ts';
 import { restore } from './restore.ts';
+import { seedOnce } from './seed-once.ts';
 import { stored } from './stored.ts';
 import { watch } from './watch.ts';
 import { swarm } from './swarm.ts';
@@ -54,6 +55,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   'production-manifest': productionManifest,
   projects,
   'real-restore': realRestore,
+  'seed-once': seedOnce,
   watch,
 };
 
@@ -73,6 +75,7 @@ const ONLY_BY_NAME = [
   'production-manifest',
   'projects',
   'real-restore',
+  'seed-once',
   'watch',
 ];
 

@@ -39,7 +39,7 @@ async function runUntilDisaster(run: RunContext<JobPlan>) {
   const { swarm } = await provision(run, {});
 
   enterPhase(run, 'seed');
-  const seeded = await plan.deploy(swarm, run.scope);
+  const seeded = await plan.deploy(swarm, run.scope, run.options.sharedSeed);
   await recordTopology(run, swarm, 'before');
 
   enterPhase(run, 'backup');

@@ -7,6 +7,7 @@ import type { Scope } from '../support/scope.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { CoverageRow } from './coverage.ts';
 import type { Conditions } from './conditions.ts';
+import type { SharedSeed } from './shared-seed.ts';
 
 /** The swarm of the application, which a recovery may replace. */
 export interface OnSwarm {
@@ -17,8 +18,8 @@ export interface OnSwarm {
 export interface JobPlan<S = unknown, B = unknown, R extends OnSwarm = OnSwarm> extends Conditions {
   readonly kind: 'backup-job';
   readonly disaster?: DisasterFact | undefined;
-  /** Deploys the stacks and loads the fixtures. */
-  deploy(swarm: Swarm, scope: Scope): Promise<S>;
+  /** Deploys the stacks and loads the fixtures, or a copy of them. */
+  deploy(swarm: Swarm, scope: Scope, shared: SharedSeed | undefined): Promise<S>;
   /** Writes a marker into every volume and database. */
   write(seeded: S, id: string): Promise<void>;
   /** Runs the backup job a first time, and lets a day pass. */

@@ -15,6 +15,7 @@ import type { Journal } from './journal.ts';
 import type { Objectives } from './conditions.ts';
 import type { AnyPlan, Drill, Plan, Size } from './plan.ts';
 import type { WritingTimes } from './writes/continuous-writes.ts';
+import type { SharedSeed } from './shared-seed.ts';
 import type { StoredChecks } from './stored-checks.ts';
 
 export interface Runtime {
@@ -94,6 +95,8 @@ export interface RunOptions {
   readonly others?: OtherDrills | undefined;
   /** @internal Set if the drill is repeated alone. */
   readonly firstAttempt?: SlowAttempt | undefined;
+  /** @internal Set if the run has other failures of the same drill file. */
+  readonly sharedSeed?: SharedSeed | undefined;
   /** Undefined if the process does not track unhandled errors. */
   readonly unhandled?: UnhandledErrors | undefined;
   /** The timing of continuous writes. Default: two to five attempts per second, until 3 s after the first response. */

@@ -12,6 +12,7 @@ import type { Seconds } from '../support/clock.ts';
 import { JobRunner } from './jobs/job-runner.ts';
 import { defaultJobs, measureEngines } from './jobs/engines.ts';
 import { startAhead } from './jobs/idle-process.ts';
+import { openSeedFolders } from './jobs/seed-folders.ts';
 import { expectSeconds, inStartOrder } from './jobs/schedule.ts';
 import { findOwner } from '../terminal/confirm.ts';
 import { reportError } from '../terminal/exit-codes.ts';
@@ -168,12 +169,15 @@ export async function runInLabs(
   const lastTimes = await readLastTimes(dirname(run.directory), drills, history);
   {
     using following = followRun(run.directory, drills, view, lastTimes);
+    // A drill that has shared a seed may have to run again, and the containers that `--keep` leaves would be in its way.
+    await using seedFolders = await openSeedFolders(run.keep ? [] : drills);
     const runner = new JobRunner({
       drills: jobs > 1 ? inStartOrder(drills, expectSeconds(drills, history)) : drills,
       engines,
       jobs,
       limit: request.drillLimit === undefined ? {} : { drill: request.drillLimit },
       run,
+      seedFolders: seedFolders.byFile,
       ahead,
       print,
       onEnd: request.onEnd,

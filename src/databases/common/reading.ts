@@ -59,6 +59,7 @@ type Line =
   | readonly ['counter', name: string, value: string, partOf: string]
   | readonly ['definition', name: string, printed: string, normalised: string, partOf: readonly string[]]
   | readonly ['privileges', user: string, object: string | null, privileges: readonly string[]]
+  | readonly ['item', item: Omit<Item, 'key' | 'advice' | 'rows'>]
   | readonly ['marker', id: string]
   | readonly ['pair', table: string, service: string, counter: number]
   | readonly ['changes', transactions: number, ofSchema: number]
@@ -143,11 +144,21 @@ export class Reading {
     else this.#rows?.add(text);
   }
 
+  /** Yields batches of lines from which `take` makes the same items. */
+  async *lines(): AsyncGenerator<readonly string[]> {
+    for (const { key: _key, advice: _advice, rows, ...item } of this.#items) {
+      const line: Line = rows ? ['table', item.name, item.presence] : ['item', item];
+      yield [JSON.stringify(line)];
+      if (rows instanceof RowDigests) yield* rows.lines();
+    }
+  }
+
   #takeItem(line: Line): void {
     if (line[0] === 'table') this.startTable(line[1], line[2]);
     else if (line[0] === 'counter') this.addCounter(line[1], line[2], [line[3]]);
     else if (line[0] === 'definition') this.addDefinition(line[1], line[2], line[3], line[4]);
     else if (line[0] === 'privileges') this.addPrivileges(line[1], line[2], line[3]);
+    else if (line[0] === 'item') this.add(line[1]);
     else if (line[0] === 'marker') this.markers.push(line[1]);
     else if (line[0] === 'pair') this.pair.push({ table: line[1], service: line[2], counter: line[3] });
     else if (line[0] === 'changes') this.changes = { transactions: line[1], ofSchema: line[2] };

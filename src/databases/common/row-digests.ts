@@ -46,6 +46,11 @@ export class RowDigests extends Sum implements Rows {
     this.#lines.flush();
   }
 
+  /** Yields the lines that `add` has got. */
+  lines(): AsyncIterable<readonly string[]> {
+    return this.#lines.batches();
+  }
+
   async summariseParts(): Promise<Summary[]> {
     const sums = Array.from({ length: PARTS }, () => new Sum());
     for await (const batch of this.#lines.batches()) for (const line of batch) sums[partOf(line)]?.add(line);

@@ -51,7 +51,7 @@ export async function declareJobDrill(
   const { seed } = own;
   const drill = {
     ...(await readJobDrill(file, written)),
-    ...(seed && { seed: async (session: Session) => seed(new RunningApp(session)) }),
+    ...(seed && { seed: async (session: Session) => seed(new RunningApp(session)), hasSeedFunction: true }),
   };
   const { failures, skipped } = selectFailures(drill, own);
   const needs = once(() => checkJobNeeds(drill));
@@ -122,7 +122,7 @@ function planOf(
     // Before any node starts.
     ofMachine: async () => storage.machineNeeds(await findMachineNeeds(read.drill, read.base, read.stacks)),
 
-    deploy: (swarm, scope) => deploySeeded(drill, swarm, scope),
+    deploy: (swarm, scope, shared) => deploySeeded(drill, swarm, scope, shared),
     write: ({ session, data }, id) => writeMarker(session, data, id),
     async runFirstNight(seeded) {
       ({ directory } = seeded);

@@ -2,6 +2,7 @@
 // backup repository.
 import { dirname } from 'node:path';
 import { usage } from '../../support/errors.ts';
+import { sha256 } from '../../support/sha256.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { isInParts, type Target } from '../../project/drill-file/targets.ts';
@@ -25,6 +26,10 @@ export interface JobDrill {
   readonly job: PlannedJob;
   /** Undefined without fixtures. */
   readonly seed: Seed | undefined;
+  /** Whether `seed` is the user's own code. */
+  readonly hasSeedFunction?: boolean;
+  /** The same in every process that has read the same fields. */
+  readonly digest: string;
   /** The mounted files that the nodes get from the working tree. */
   readonly ofProject: readonly ProjectPath[];
   /** What `listDataMounts` needs to know of the drill. */
@@ -63,6 +68,7 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
     storage,
     job,
     seed: written.seed && planSeed(written.seed, read, base),
+    digest: sha256(JSON.stringify(written)),
     ofProject,
     declarations,
     layout,

@@ -28,7 +28,10 @@ export function awaitApplication(whole: Session, canStart: (key: string) => Befo
  * A service that responds has finished most of its start-up work after this time. The drill can then read
  * the data while it still checks that the services keep running.
  */
-const STARTED_AFTER = seconds(4);
+export const STARTED_AFTER = seconds(4);
+
+export const responds = ({ service, ports }: Working): boolean =>
+  service.database !== undefined || [...ports.values()].some(isAnswer);
 
 /**
  * Waits until the recovered services have had time to change their data at start-up.
@@ -40,10 +43,7 @@ export async function awaitStarted(
   steady: Check | undefined,
 ): Promise<void> {
   const answered = answeringServices(restored);
-  const allAnswer = working.every(
-    ({ service, ports }) =>
-      answered.has(service.fullName) || service.database !== undefined || [...ports.values()].some(isAnswer),
-  );
+  const allAnswer = working.every((one) => answered.has(one.service.fullName) || responds(one));
   const left = Math.max(0, restored.startedAt + STARTED_AFTER - monotonic());
   // The check reports its own error.
   await Promise.race([steady?.observe().catch(() => undefined), ...(allAnswer ? [sleep(left * 1000)] : [])]);

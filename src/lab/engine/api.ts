@@ -21,6 +21,8 @@ export interface EngineInfo {
   readonly DockerRootDir: string;
   /** Host name of its machine. */
   readonly Name: string;
+  /** Its clock, as in RFC 3339. */
+  readonly SystemTime?: string;
   /** Cores. */
   readonly NCPU: number;
   /** E.g. `x86_64`. */

@@ -79,9 +79,7 @@ export async function takeInventory(manager: Node, nodes: readonly Node[]): Prom
   const hosts = namesOfHosts(members);
   const byHost = (value: (one: Member) => unknown): Objects =>
     Object.fromEntries([...hosts].map(([name, one]) => [name, value(one)]));
-  const local: Partial<Record<string, Record<string, unknown>>> = {};
-  for (const objects of await Promise.all(nodes.map(localObjects)))
-    for (const [kind, list] of Object.entries(objects)) Object.assign((local[kind] ??= {}), list);
+  const local = await listLocalObjects(nodes);
   return {
     objects: {
       'cluster identity': {
@@ -130,7 +128,14 @@ export function namesOfHosts(members: readonly Member[]): Map<string, Member> {
   );
 }
 
-/** What exists on a single node and not in raft. */
+/** Returns the objects that are not in raft. The nodes need not be in a swarm. */
+export async function listLocalObjects(nodes: readonly Node[]): Promise<Inventory['objects']> {
+  const local: Partial<Record<string, Record<string, unknown>>> = {};
+  for (const objects of await Promise.all(nodes.map(localObjects)))
+    for (const [kind, list] of Object.entries(objects)) Object.assign((local[kind] ??= {}), list);
+  return local;
+}
+
 async function localObjects(node: Node) {
   const { engine, name } = node;
   const volumes = await engine.volumes.list();

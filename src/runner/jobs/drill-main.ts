@@ -1,9 +1,12 @@
 // The process of one drill, started by drill-process.ts. It runs the drill that the first message names, and exits.
 import { runDrill } from '../../drill/run.ts';
 import type { OtherDrills } from '../../drill/runtime.ts';
+import { NOT_SHARED, SharedSeed } from '../../drill/shared-seed.ts';
+import type { Report } from '../../pipeline/report/schema.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
+import { shareSecretKey } from '../../support/sha256.ts';
 import { endWithProgram } from './lifeline.ts';
 import { askForBackup, askForImages } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
@@ -50,12 +53,14 @@ async function serve(start: Start): Promise<void> {
 }
 
 async function run(
-  { drill: { name, file }, lab, run: settings, firstAttempt }: Start,
+  { drill: { name, file }, lab, run: settings, firstAttempt, seedFolder }: Start,
   others: OtherDrills,
   signal: AbortSignal,
 ): Promise<DrillEnd> {
   askForBackup(settings.at);
   askForImages(settings.images);
+  if (seedFolder) shareSecretKey(seedFolder.key);
+  const sharedSeed = seedFolder && new SharedSeed(seedFolder);
   const drill = (await loadDrills({ name, file })).find((one) => one.name === name);
   if (!drill) throw new DrillError(`${file} declares no drill "${name}" any more`, { code: 'no-drill' });
   const runtime = createRuntime({ lab, run: settings.id, images: drill.plan.images, keep: settings.keep });
@@ -64,10 +69,18 @@ async function run(
     signal,
     others,
     firstAttempt,
+    sharedSeed,
     unhandled,
     forecastRestore,
   };
   await runDrill(drill, runtime, options);
   const report = await writeDrillReport(options.dir);
-  return { kind: 'reported', verdict: report.verdict, slow: findSlowAttempt(report) };
+  const reasonToSeed = sharedSeed?.isInvolved ? findReasonToSeed(report) : undefined;
+  return { kind: 'reported', verdict: report.verdict, slow: findSlowAttempt(report), reasonToSeed };
+}
+
+/** Quotes the first attempt, so that the report of the second does not hide an intermittent fault. */
+function findReasonToSeed({ verdict, reason, failure }: Report): string | undefined {
+  if (failure?.code === NOT_SHARED) return failure.reason;
+  return verdict === 'recovered' ? undefined : `it did not recover with the shared seed (${reason})`;
 }

@@ -3,7 +3,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SlowAttempt } from '../../drill/events.ts';
+import { toDrillFile } from '../../drill/file-name.ts';
 import type { Drill } from '../../drill/plan.ts';
+import { type SeedFolder, SharedSeed } from '../../drill/shared-seed.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { connect, reasonGone } from '../../lab/engine/connect.ts';
 import { reasonOf } from '../../support/errors.ts';
@@ -25,6 +27,8 @@ interface JobRunnerOptions {
   /** Default: `drillLimitOf` the drill, and `STOPPING_LIMIT` after it. */
   readonly limit?: Partial<TimeLimit> | undefined;
   readonly run: RunSettings;
+  /** By the path of a drill file. Default: each drill seeds its own application. */
+  readonly seedFolders?: ReadonlyMap<string, SeedFolder> | undefined;
   /** An idle process for the first drill. */
   readonly ahead?: ProcessAhead;
   readonly print: (text: string) => void;
@@ -53,6 +57,10 @@ export class JobRunner {
   readonly #unrecorded: (() => Promise<void>)[] = [];
   /** The drills that missed their RTO beside others. */
   readonly #slow: (Running & { readonly attempt: SlowAttempt })[] = [];
+  /** Why a drill is repeated with its own seed. */
+  readonly #reasonsToSeed = new Map<Drill, string>();
+  /** The drill files of which the terminal has said that they share no seed. */
+  readonly #unshared = new Set<string>();
   #isStopping = false;
 
   constructor(options: JobRunnerOptions) {
@@ -65,11 +73,7 @@ export class JobRunner {
    * @throws after all drills have ended, if a journal still can't be written
    */
   async run(): Promise<void> {
-    for (;;) {
-      for (let next = this.#next(); next; next = this.#next()) void this.#start(next);
-      if (this.#running.size === 0) break;
-      await Promise.race([...this.#running].map(({ done }) => done));
-    }
+    await this.#runWaiting();
     await this.#repeatSlow();
     for (const record of this.#unrecorded) await record();
     for (const drill of this.#waiting)
@@ -89,6 +93,14 @@ export class JobRunner {
   /** Ends the processes of all drills immediately. */
   kill(): void {
     for (const { process } of this.#running) process.kill();
+  }
+
+  async #runWaiting(): Promise<void> {
+    for (;;) {
+      for (let next = this.#next(); next; next = this.#next()) void this.#start(next);
+      if (this.#running.size === 0) break;
+      await Promise.race([...this.#running].map(({ done }) => done));
+    }
   }
 
   #next(): Running | undefined {
@@ -114,12 +126,34 @@ export class JobRunner {
       print(`${drill.name}: missed its RTO beside ${attempt.others.join(', ')}, so it runs again alone`);
       rmSync(join(run.directory, drill.name), { recursive: true });
       await this.#start({ drill, engine }, attempt);
+      await this.#runWaiting();
     }
+  }
+
+  /** A copy lacks what the fixtures have left in the memory of a service, so it must not be why a drill fails. */
+  #repeatWithOwnSeed(drill: Drill, reason: string): void {
+    const { run, print, onRepeat } = this.#options;
+    onRepeat?.(drill);
+    print(`${drill.name}: runs again with its own seed, because ${reason}`);
+    rmSync(join(run.directory, drill.name), { recursive: true });
+    this.#reasonsToSeed.set(drill, reason);
+    this.#waiting = [drill, ...this.#waiting];
+  }
+
+  #explainUnshared({ file }: Drill): void {
+    const folder = this.#options.seedFolders?.get(file);
+    const decision = folder && new SharedSeed(folder).decision;
+    if (!decision || decision.isShared || decision.reason === undefined || this.#unshared.has(file)) return;
+    this.#unshared.add(file);
+    this.#options.print(
+      `${toDrillFile(file).name}: each failure is seeded separately, because ${decision.reason}`,
+    );
   }
 
   /** Resolves when the drill has ended. */
   #start({ drill, engine }: Running, firstAttempt?: SlowAttempt): Promise<void> {
-    const { run, print, jobs, limit, ahead } = this.#options;
+    const { run, print, jobs, limit, ahead, seedFolders } = this.#options;
+    const folder = seedFolders?.get(drill.file);
     this.#waiting = this.#waiting.filter((one) => one !== drill);
     const process = limitTime(
       {
@@ -132,6 +166,7 @@ export class JobRunner {
         lab: engine.lab,
         run,
         firstAttempt,
+        seedFolder: folder && { ...folder, reasonToSeed: this.#reasonsToSeed.get(drill) },
         ahead,
         print: (line) => print(jobs > 1 ? `${drill.name}: ${line}` : line),
       }),
@@ -145,9 +180,13 @@ export class JobRunner {
           print(`${drill.name}: the result can't be recorded yet: ${reasonOf(error)}`);
           this.#unrecorded.push(() => this.#conclude(drill, engine, end));
         });
-        if (end.kind === 'reported' && end.slow) this.#slow.push({ drill, engine, attempt: end.slow });
         this.#running.delete(job);
         this.#announce(engine);
+        this.#explainUnshared(drill);
+        const { slow, reasonToSeed } = end.kind === 'reported' ? end : {};
+        if (slow) this.#slow.push({ drill, engine, attempt: slow });
+        else if (reasonToSeed !== undefined && !this.#isStopping)
+          return this.#repeatWithOwnSeed(drill, reasonToSeed);
         this.#options.onEnd?.(drill);
       }),
     };

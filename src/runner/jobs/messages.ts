@@ -1,6 +1,7 @@
 // The messages between the parent process and a drill's process.
 import type { SlowAttempt } from '../../drill/events.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
+import type { SeedFolder } from '../../drill/shared-seed.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import type { Verdict } from '../../drill/verdict/verdict.ts';
 import type { LabFacts } from '../../lab/lab.ts';
@@ -15,6 +16,8 @@ export interface Start {
   readonly run: RunSettings;
   /** Set if the drill is repeated alone. */
   readonly firstAttempt?: SlowAttempt | undefined;
+  /** Set if the run has other failures of the same drill file. */
+  readonly seedFolder?: SeedFolder | undefined;
 }
 
 /** From the parent to a drill. `start` is sent first, and only once. */
@@ -44,6 +47,8 @@ export type DrillEnd =
       readonly verdict: Verdict;
       /** Set if its only failure is a missed RTO while other drills were running. */
       readonly slow?: SlowAttempt | undefined;
+      /** Set if it has shared the seeded application, and has not recovered. */
+      readonly reasonToSeed?: string | undefined;
     }
   /** The process ended before it wrote a report. */
   | ({ readonly kind: 'died' } & Cause);

@@ -1,6 +1,6 @@
 // How a column of a system catalog is written: numbers of objects as their names, expressions and privileges as SQL. Which column refers
 // to what is read from the server (pg_get_catalog_foreign_keys), so columns of later versions are written correctly as well.
-import { randomUUID } from 'node:crypto';
+import { secretDigest } from '../../../support/sha256.ts';
 
 export interface Column {
   readonly name: string;
@@ -48,10 +48,6 @@ const PRIVILEGE_KINDS: Readonly<Record<string, string>> = {
   pg_type: `'T'`,
 };
 
-/** A digest with this key can't be used to guess passwords from a report. */
-const DIGEST_KEY = randomUUID();
-const digest = (value: string): string => `md5('${DIGEST_KEY}' || (${value})::text)`;
-
 const sorted = (list: string): string => `ARRAY(SELECT unnest(${list}) ORDER BY 1)`;
 
 /** Columns that are not written by their type. */
@@ -59,7 +55,6 @@ const WRITTEN: Readonly<Record<string, string>> = {
   'pg_attribute.attnum':
     '(SELECT count(*) FROM pg_attribute a WHERE a.attrelid = t.attrelid AND a.attnum BETWEEN 1 AND t.attnum AND NOT a.attisdropped)',
   'pg_attribute.attoptions': `ARRAY(SELECT o FROM unnest(t.attoptions) AS o WHERE o !~ '^pg_attver=' ORDER BY 1)`,
-  'pg_authid.rolpassword': digest('t.rolpassword'),
   'pg_constraint.conbin': 'pg_get_constraintdef(t.oid)',
   // Values that were added between others have fractions.
   'pg_enum.enumsortorder':
@@ -69,11 +64,16 @@ const WRITTEN: Readonly<Record<string, string>> = {
     'ARRAY(SELECT a.attname FROM unnest(t.prattrs::int2[]) WITH ORDINALITY AS u (k, n), pg_attribute a WHERE a.attrelid = t.prrelid AND a.attnum = u.k ORDER BY n)::text',
   'pg_rewrite.ev_action': 'pg_get_ruledef(t.oid)',
   'pg_rewrite.ev_qual': 'NULL::text',
-  'pg_subscription.subconninfo': digest('t.subconninfo'),
   // The triggers of a foreign key are named after a number.
   'pg_trigger.tgname': `CASE WHEN t.tgisinternal THEN regexp_replace(t.tgname::text, '_\\d+$', '') ELSE t.tgname::text END`,
   'pg_trigger.tgqual': 'CASE WHEN NOT t.tgisinternal THEN pg_get_triggerdef(t.oid) END',
-  'pg_user_mapping.umoptions': digest(sorted('t.umoptions')),
+};
+
+/** Columns with passwords. Their digests have a secret key, so that nobody can guess a password from a report. */
+const SECRET: Readonly<Record<string, string>> = {
+  'pg_authid.rolpassword': 't.rolpassword',
+  'pg_subscription.subconninfo': 't.subconninfo',
+  'pg_user_mapping.umoptions': sorted('t.umoptions'),
 };
 
 /** Returns SQL for the text or list of texts that a column is compared by. */
@@ -81,6 +81,8 @@ export function writeColumn(catalog: Catalog, { name, type }: Column): string {
   const value = `t.${name}`;
   const written = WRITTEN[`${catalog.name}.${name}`];
   if (written !== undefined) return written;
+  const secret = SECRET[`${catalog.name}.${name}`];
+  if (secret !== undefined) return `md5('${secretDigest('catalog')}' || (${secret})::text)`;
   const attribute = catalog.foreignKeys.find(
     (key) => key.columns.length === 2 && key.columns[1] === name && key.catalog === 'pg_attribute',
   );

@@ -1,5 +1,7 @@
 // Provides the storage that a backup job writes to, under production's addresses and inside the lab.
 import { posix } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { quoteForShell } from '../../../support/program/shell.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Reach } from '../../deploy/reach.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
@@ -13,7 +15,7 @@ import type { Target } from '../../../project/drill-file/targets.ts';
 import type { Interval } from './ageing/age.ts';
 import { type AgedStore, ageStore, isPartOf } from './ageing/age-store.ts';
 import { collectStore } from './collect.ts';
-import { besideServer, onNode, onServer } from './directories.ts';
+import { besideServer, type InDirectory, inHelper, onNode, onServer } from './directories.ts';
 import { createEmptyRepository } from './empty-repository.ts';
 import type { Location, NodeLocation } from './locations.ts';
 import type { PlannedStore, StoragePlan } from './plan-storage.ts';
@@ -26,11 +28,13 @@ export interface OpenStorage {
   readNotes(): Promise<BucketNote[]>;
   /** Copies all stores to where `localDrill(directory)` reads them. @throws DrillError `nothing-stored`, a finding */
   collect(directory: string): Promise<void>;
+  /** Counts the files of all stores, and changes nothing that a job sees. */
+  countFiles(): Promise<number>;
   /** Makes all stores older. @param targets all of the drill */
   age(targets: readonly Target[], interval: Interval): Promise<AgedStore[]>;
 }
 
-type OpenStore = Pick<OpenStorage, 'collect' | 'age'>;
+type OpenStore = Pick<OpenStorage, 'collect' | 'age' | 'countFiles'>;
 
 const UNPACK = 'tar --extract --same-permissions --ignore-zeros';
 /** In production, somebody has answered this question at the first backup. */
@@ -75,6 +79,7 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
     async collect(directory) {
       for (const store of opened) await store.collect(directory);
     },
+    countFiles: () => sum(opened.map((store) => store.countFiles())),
     async age(targets, interval) {
       const aged: AgedStore[] = [];
       const isOutermost = (index: number): boolean =>
@@ -99,6 +104,10 @@ async function prepareServer(
     async collect(directory) {
       const dropped = (await served.download?.()) ?? [];
       await collectStore(store, directory, { from: [run], seenAs: [served.path], dropped });
+    },
+    async countFiles() {
+      await served.download?.();
+      return countIn(run, '.');
     },
     age: async (targets, interval) => [
       await (served.edit?.(() => ageStore(besideServer(swarm, served), store, targets, interval)) ??
@@ -131,9 +140,29 @@ async function prepareNodes(
     await Promise.all(from.map((run) => run(`chmod a+rwx /storage; ${UNPACK}`, { input: repository })));
   return {
     collect: (directory) => collectStore(store, directory, { from, seenAs: pathsOf(location, session) }),
+    // Mounting the store would create its volume and its directory.
+    countFiles: () =>
+      sum(nodes.map((node) => countIn(inHelper(node), `/proc/1/root${pathOnNode(location)}`))),
     age: (targets, interval) => Promise.all(from.map((run) => ageStore(run, store, targets, interval))),
   };
 }
+
+const sum = async (counts: readonly Promise<number>[]): Promise<number> =>
+  (await Promise.all(counts)).reduce((total, one) => total + one, 0);
+
+async function countIn(run: InDirectory, path: string): Promise<number> {
+  let printed = '';
+  const word = quoteForShell(path);
+  await run(`[ ! -e ${word} ] || find ${word} ! -type d | wc -l`, {
+    read: async (output) => (printed = await text(output)),
+  });
+  return Number(printed);
+}
+
+const pathOnNode = (location: NodeLocation): string =>
+  location.kind === 'path'
+    ? location.path
+    : `/var/lib/docker/volumes/${location.volume}/_data${location.path}`;
 
 /** Returns the paths of the location on the node and in the containers that mount it. */
 function pathsOf(location: NodeLocation, { stacks }: Session): string[] {

@@ -46,7 +46,7 @@ export interface Looking extends Started {
 }
 
 /** Until then, what fails at its start may look as if it ran, unless it has answered. */
-const STEADY_AFTER = seconds(6);
+export const STEADY_AFTER = seconds(6);
 
 /** For a container to run at all. Without internet access, a service that needs mail or single sign-on may never run. */
 const TO_START = {

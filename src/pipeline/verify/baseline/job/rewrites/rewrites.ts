@@ -35,12 +35,14 @@ export interface Rewrites {
 
 type Fate = 'rewritten' | 'unclear' | 'lost';
 
+/** Whether the drill's `rewrites` cover the item. */
+export const isDeclared = ({ kind, name }: Item, { path, declared }: Rewriting): boolean =>
+  declared.some((one) => `${pathOf(path, name, kind === 'file')}/`.startsWith(posix.join(one, '/')));
+
 /** The `take` of the result passes on what is not lost as `rewritten`. It reads the versions once. */
 export async function judgeRewrites(versions: Versions, rewriting: Rewriting, take: Take): Promise<Rewrites> {
-  const { path, declared, turn, hasCounts } = rewriting;
+  const { path, turn, hasCounts } = rewriting;
   const findSuccessor = await findSuccessors(versions);
-  const isDeclared = ({ kind, name }: Item): boolean =>
-    declared.some((one) => `${pathOf(path, name, kind === 'file')}/`.startsWith(posix.join(one, '/')));
   const isData = ({ kind }: Item): boolean =>
     kind === 'file' || kind === 'row' || kind === 'table' || (kind === 'counter' && hasCounts);
   const rewrites: Rewrites = {
@@ -52,10 +54,11 @@ export async function judgeRewrites(versions: Versions, rewriting: Rewriting, ta
       const failing = seen.filter(({ weight }) => weight === 'fail');
       const isGone = failing.some(({ aspect }) => aspect === item.presence || aspect === 'type');
       let fate: Fate | undefined;
-      if (isGone && isData(item)) fate = isDeclared(item) ? 'rewritten' : decide(judged, turn, findSuccessor);
+      if (isGone && isData(item))
+        fate = isDeclared(item, rewriting) ? 'rewritten' : decide(judged, turn, findSuccessor);
       // Permissions and definitions were right in the restore, and a starting application may set its own.
       else if (failing.length > 0 && turn === 'after-start') fate = 'rewritten';
-      else if (isEmptiedAgain(judged) && !isDeclared(item)) fate = 'unclear';
+      else if (isEmptiedAgain(judged) && !isDeclared(item, rewriting)) fate = 'unclear';
       // The restore had it. A `seed` step that signs in also creates sessions and caches, and only a name hints at those.
       if (fate === 'lost' && turn === 'after-start' && comesAndGoes(item.name)) fate = 'unclear';
       if (fate === 'unclear' || fate === 'lost') rewrites[fate].add(judged, path);
