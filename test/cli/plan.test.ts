@@ -12,11 +12,12 @@ import { buildReport } from '../../src/pipeline/report/build.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { toDrillResults } from '../../src/records/evidence/format/drill-results.ts';
 import { daysAfter, directoryOf, ledgerText, night, writeBelow } from '../support/history/ledger.ts';
-import { MAIN } from '../support/program.ts';
+import { MAIN, ROOT } from '../support/program.ts';
 import { jobSample } from '../support/report/job.ts';
 import { START, storedSample } from '../support/report/stored.ts';
 
 const PASSWORD = 'lily-of-the-store-7';
+const EXAMPLE = join(ROOT, 'src/operations/init/example/templates/drills/example.drill.yml');
 const HOUR = 3600;
 
 const STORED = {
@@ -197,13 +198,23 @@ test('a failure that is red, overdue, skipped or never run says so at its head',
   expect(section(await plan(daysAfter(START, 60)), 'All nodes are lost')).toContain('**Overdue.**');
 });
 
+test('a failure that two files drill has one section, which is red if either is', async () => {
+  const twin = { 'drills/twin.drill.yml': await readFile(EXAMPLE, 'utf8') };
+  const red = ofJob('twin', [], { verdict: 'not-recovered', reason: 'a table is missing' });
+  const green = await (await project({ runs: { [START]: JOBS }, files: twin })).plan();
+  expect(green.match(/^## .*All nodes are lost/gm)).toHaveLength(1);
+  expect(row(green, 'All nodes are lost')[2]).toBe('2026-12-20');
+  const both = await (await project({ runs: { [START]: [...JOBS, red] }, files: twin })).plan();
+  expect(section(both, 'All nodes are lost')).toContain('**Not recovered.**');
+});
+
 test('the text of the drill file stays text, and the page needs no network', async () => {
   const text = '<img src=x> | *Ann* [a](b) & co';
   const { plan, run } = await project({
     runs: { [START]: JOBS },
     lines: stringify({
       plan: { contacts: text, keys: ['in the safe'] },
-      disaster: [{ name: 'total-loss', symptom: text }],
+      disaster: [{ name: 'total-loss', symptom: text }, 'power-cut'],
     }),
   });
   const escaped = '&lt;img src=x&gt; | *Ann* [a](b) &amp; co';
@@ -213,6 +224,7 @@ test('the text of the drill file stays text, and the page needs no network', asy
   expect(rendered).toContain('<strong>Keys are kept:</strong> in the safe');
   const { stdout: page } = await run();
   expect(page).toContain('&lt;img');
+  expect(page).toContain('Switch the machines on, and wait.');
   expect(page).not.toMatch(/<img|<link(?![^>]*data:)|<script[^>]* src=|@import/);
 });
 

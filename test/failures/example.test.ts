@@ -42,6 +42,7 @@ test('the example recovers from every failure, and restores only what is lost', 
   const { stdout: plan } = await project.swarmDrill('export', 'reports', '--format', 'plan');
   expect(plan.match(/<ol class="typed"><li>/g)).toHaveLength(Object.keys(RESTORED).length);
   expect(plan).not.toMatch(/not-a-real-password|SWMTKN|manager-\d|\b10\.\d+\.\d+\.\d+/);
+  expect(plan).not.toContain('Untested');
   expect(await countSheets(plan)).toBeLessThanOrEqual(4);
   if (!process.env['UPDATE_SAMPLE']) return;
   await takePicture(

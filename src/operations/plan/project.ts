@@ -27,6 +27,8 @@ export interface Project {
 /** @param wanted the name of a stack or Compose project @throws DrillError `usage` unless that selects one project */
 export function findProject(drills: readonly Drill[], wanted: string | undefined): Project {
   const jobs = drills.flatMap((drill) => [jobOf(drill) ?? []].flat().map((job) => ({ ...job, drill })));
+  // The drill with the most nodes is the closest to production.
+  jobs.sort((a, b) => b.job.read.nodes.nodes.length - a.job.read.nodes.nodes.length);
   const projects = [...Map.groupBy(jobs, ({ job }) => namesOf(job.read).join(', '))];
   const matching = projects.filter(([names]) => wanted === undefined || names.split(', ').includes(wanted));
   const [name = '', [first, ...others] = []] =

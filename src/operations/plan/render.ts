@@ -21,10 +21,9 @@ const viewOf = ({ alerts, sections, madeAt, ...plan }: RecoveryPlan) => ({
   sections: sections.map(({ standing, warnings, procedure, first = '', ...section }, index) => ({
     ...section,
     ...standing,
-    first,
     section: index + 1,
     warnings: warnings.map((text) => ({ text })),
-    on: procedure?.on ?? '',
+    before: procedure ? [{ text: `${first} Type on ${procedure.on}.`.trim() }] : [],
     steps: procedure?.steps ?? [],
   })),
 });

@@ -44,10 +44,14 @@ export function listSections(
   results: ReadonlyMap<string, Result>,
   real: RealBackup,
 ): Section[] {
-  const tested = project.failures.map((one) => ({
-    name: one.failure.name,
-    section: toSection(one, results.get(one.drill.name) as Result, project, real),
-  }));
+  const resultOf = ({ drill }: FailureDrill): Result => results.get(drill.name) as Result;
+  const alike = Map.groupBy(project.failures, ({ failure, job }) => symptomOf(failure, job.read).title);
+  const tested = [...alike.values()].flatMap((drills) => {
+    // Several files may drill the same failure. A green one must not hide one that is not.
+    const ran = drills.filter((one) => resultOf(one).status.state !== 'never ran');
+    const one = ran.find((each) => resultOf(each).status.state !== 'recovered') ?? ran[0] ?? drills[0];
+    return one ? { name: one.failure.name, section: toSection(one, resultOf(one), project, real) } : [];
+  });
   const rank = ({ name }: { readonly name: string }): number => [...FAILURE_NAMES, name].indexOf(name);
   return [...tested, ...listUntested(project)]
     .sort((a, b) => rank(a) - rank(b))

@@ -43,7 +43,7 @@ const SYMPTOMS: Readonly<Record<FailureName, (subject: Subject) => Symptom>> = {
   }),
   'manager-lost': () => ({
     title: 'One manager is lost',
-    sign: '`docker node ls` works, and shows one manager as unreachable. That machine is gone.',
+    sign: '`docker node ls` works, and shows one manager as unreachable. That machine is gone. A node with data has its own section.',
   }),
   'quorum-lost': () => ({
     title: 'The quorum is lost',
