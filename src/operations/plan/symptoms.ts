@@ -17,19 +17,22 @@ export interface Symptom {
 interface Subject {
   /** The node or restore target. */
   readonly of: string;
+  /** Those that are placed on the node. */
+  readonly services: readonly string[];
   readonly isSwarm: boolean;
 }
 
-const IN_PLACE = 'To keep the same machines, only run the restore, with `--set-aside`.';
+const IN_PLACE =
+  'If the machines still run, begin with the restore, and add `--set-aside`, which moves the present data out of the way. `--only <target>` restores less.';
 
 const SYMPTOMS: Readonly<Record<FailureName, (subject: Subject) => Symptom>> = {
   'total-loss': ({ isSwarm }) =>
     isSwarm
       ? { title: 'All nodes are lost', sign: 'No machine of the swarm answers, and their disks are gone.' }
       : { title: 'The machine is lost', sign: 'It does not answer, and its disk is gone.' },
-  'data-node-lost': ({ of }) => ({
+  'data-node-lost': ({ of, services }) => ({
     title: `The ${of} is lost`,
-    sign: 'Its services are down, and its disk is gone.',
+    sign: `Its disk is gone${services.length > 0 ? `, and these services are down: ${services.join(', ')}` : ''}.`,
   }),
   'volume-removed': ({ of }) => ({
     title: `The data of ${of} is gone`,
@@ -48,6 +51,8 @@ const SYMPTOMS: Readonly<Record<FailureName, (subject: Subject) => Symptom>> = {
   'quorum-lost': () => ({
     title: 'The quorum is lost',
     sign: '`docker node ls` says that the swarm has no leader. Most managers are gone, but one is left.',
+    first:
+      'If a lost manager had data, follow its section after step 1. Then go on here for the other managers.',
   }),
   'node-cut-off': () => ({
     title: 'A node is cut off',
@@ -76,7 +81,12 @@ export type DescribedFailure = Pick<PlannedFailure, 'name' | 'label' | 'of' | 's
 
 export function symptomOf({ name, label, of = '', symptom }: DescribedFailure, read: ReadDrill): Symptom {
   const node = name === 'data-node-lost' ? read.nodes.nodes.find((one) => one.name === of) : undefined;
-  const subject = { of: node ? describeNode(node, read) : of, isSwarm: orchestratorOf(read).hasNodes };
+  const services = [...read.nodes.homes].flatMap(([service, home]) => (home === node?.name ? service : []));
+  const subject = {
+    of: node ? describeNode(node, read) : of,
+    services,
+    isSwarm: orchestratorOf(read).hasNodes,
+  };
   const known = Object.entries(SYMPTOMS).find(([key]) => key === name)?.[1](subject);
   return {
     title: capitalize(label),

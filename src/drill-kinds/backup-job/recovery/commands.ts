@@ -27,9 +27,9 @@ const RESTORE = `npx swarm-drill restore "$${DRILL_VARIABLE}"`;
 const VARIABLES: Readonly<Record<string, string>> = {
   [DRILL_VARIABLE]: 'the drill of your stored backup',
   ADDRESS: 'IP address of the manager on which you type',
-  LOST: 'names of the lost nodes in `docker node ls`, separated by spaces',
+  LOST: 'host names of the lost nodes, separated by spaces',
   ROLE: 'manager or worker: the role of the lost node',
-  LAST_GOOD: 'date or name of the last good backup',
+  LAST_GOOD: 'name or UTC date of the last good backup, e.g. 2026-12-20',
 };
 
 export class Commands {
@@ -63,7 +63,7 @@ export class Commands {
 
   forceCluster(): StepOptions {
     return this.#typed(
-      'Switch off the lost managers, and make this one the only manager. If the swarm is locked, add `--autolock`. If no node is listed after a minute, restart Docker.',
+      'Switch off the lost managers, and make this one the only manager. If the swarm is locked, add `--autolock` to the first command. If no node is listed after a minute, restart Docker.',
       ['docker swarm init --force-new-cluster --advertise-addr "$ADDRESS"', AWAIT_LEADER],
     );
   }
@@ -74,7 +74,7 @@ export class Commands {
       'docker node demote $LOST',
       "while docker node inspect -f '{{json .ManagerStatus}}' $LOST | grep -qvx null; do sleep 1; done",
     ];
-    const hold = services.length > 0 ? ', and keep their services from starting without data' : '';
+    const hold = services.length > 0 ? ', and hold their services until the restore starts them' : '';
     return this.#typed(`Switch off the lost nodes. Remove them from the swarm${hold}.`, [
       ...(hasQuorum ? [AWAIT_LEADER] : []),
       ...(hasQuorum && this.#added.some((node) => node.role === 'manager' || this.#asksRole(node))

@@ -84,6 +84,6 @@ export function variableOf(name: string, among: readonly string[], layout: Layou
   const number = among.filter((one) => alike.has(one)).indexOf(name) + 1;
   return {
     name: `${words}_${number}`,
-    about: `user@host of ${number === 1 ? 'a' : 'another'} ${described}; name the replacements first`,
+    about: `user@host of ${number === 1 ? 'a' : 'another'} ${described} on which you don't type; new machines come first`,
   };
 }
