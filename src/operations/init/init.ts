@@ -14,7 +14,7 @@ import { proposeForProject } from './propose-project.ts';
 import { proposeRunbookDrill } from './runbook.ts';
 import { asDirectory, findSource } from './source.ts';
 import { lookInto } from '../../pipeline/locate/search/look-into.ts';
-import { readSubject } from './read-subject.ts';
+import { readSubject, readWithJob } from './read-subject.ts';
 import { type Ask, Choices } from './choices.ts';
 
 export interface InitOptions {
@@ -67,7 +67,9 @@ export async function initDrill(
     options.compose === true || (runbook?.script.composes === true && runbook.stack === undefined);
   const isStack = options.stack === true || runbook?.stack !== undefined || paths.length === 0;
   const kind = isProject && paths.length > 0 ? 'project' : isStack ? 'stack' : undefined;
-  const subject = await readSubject(paths, { kind, name, stackName: guessed, oneShots: job ?? [] });
+  const subject = await (job
+    ? readWithJob(paths, { kind, name, stackName: guessed }, job)
+    : readSubject(paths, { kind, name, stackName: guessed }));
   const { stack, variables, envFile, objection } = subject;
   const stackName = runbook ? guessed : stack.name;
   const own = join(project, 'drills', `${stackName}${job ? '-job' : ''}.drill.yml`);

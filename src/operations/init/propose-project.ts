@@ -4,6 +4,7 @@ import type { StackFacts } from '../../project/compose/facts.ts';
 import type { Sources } from '../../pipeline/locate/search/sources.ts';
 import type { Choices } from './choices.ts';
 import { proposeCopies } from './copy-entries.ts';
+import { findJobService } from './job/find-job.ts';
 import { proposeJobDrill } from './job/propose-job.ts';
 import { ALL_PROFILES, chooseProfiles } from './profiles.ts';
 import { proposeDrill } from './propose.ts';
@@ -50,7 +51,7 @@ export async function proposeForProject(
   const all =
     subject.withProfiles && (await withProfiles(ALL_PROFILES.COMPOSE_PROFILES).catch(() => undefined));
   return choices.settle(async () => {
-    const profiles = all && chooseProfiles(all.stack, all.stored, choices);
+    const profiles = all && chooseProfiles(withoutJob(all.stack, job), all.stored, choices);
     const { stack, ...found } = await withProfiles(profiles?.value);
     const values = profiles?.entry ? [profiles.entry] : [];
     const facts = { ...options, ...found, files: paths.map(fromDrill), envFile, values };
@@ -59,4 +60,10 @@ export async function proposeForProject(
       : proposeDrill(stack, facts, choices));
     return { ...proposal, notes: [...proposal.outside, ...proposal.notes] };
   });
+}
+
+/** The profile of the job's service is no question: the drill starts that service itself. */
+function withoutJob(stack: StackFacts, job: readonly string[] = []): StackFacts {
+  const ofJob = job.map((one) => findJobService(one, stack)?.service);
+  return { ...stack, services: stack.services.filter((one) => !ofJob.includes(one)) };
 }

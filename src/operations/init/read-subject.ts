@@ -7,7 +7,8 @@ import type { Problem, StackFacts, Variable } from '../../project/compose/facts.
 import { readVariablesFile } from '../../project/compose/variables-file.ts';
 import { readComposeProject } from '../../project/compose/project/read-project.ts';
 import { placeholdersOf, readStack } from '../../project/compose/read-stack.ts';
-import { hasUnselectedProfiles } from './profiles.ts';
+import { findJobService } from './job/find-job.ts';
+import { ALL_PROFILES, hasUnselectedProfiles } from './profiles.ts';
 
 export interface Subject {
   /** A placeholder stands for each variable that has no value. */
@@ -49,6 +50,19 @@ export async function readSubject(
     if (error instanceof DrillError && /: validating /.test(error.message)) return subject;
     throw error;
   }
+}
+
+/** The same, with the services in which a backup job runs, even if their profile is inactive. */
+export async function readWithJob(
+  paths: readonly string[],
+  options: SubjectOptions,
+  job: readonly string[],
+): Promise<Subject> {
+  const subject = await readSubject(paths, { ...options, oneShots: job });
+  const all = await subject.withProfiles?.(ALL_PROFILES.COMPOSE_PROFILES).catch(() => undefined);
+  if (!all) return subject;
+  const oneShots = job.flatMap((one) => findJobService(one, all.stack)?.service.name ?? []);
+  return await readSubject(paths, { ...options, oneShots });
 }
 
 function findObjection(stack: StackFacts): Problem | undefined {

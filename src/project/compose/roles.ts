@@ -1,7 +1,7 @@
 // Recognises what a service is: a database, one that makes backups, or a scheduler that starts others.
 import { programsOfAll } from '../../databases/all.ts';
 import { shortNameOf } from '../../lab/named/name.ts';
-import { kindOfImage, kindOfService } from '../../databases/recognise.ts';
+import { isDataDirectory, kindOfImage, kindOfService } from '../../databases/recognise.ts';
 import type { ServiceFacts, StackFacts } from './facts.ts';
 
 const TOOLS = new RegExp(
@@ -45,16 +45,32 @@ export const isKnownSidecar = (service: ServiceFacts | undefined): boolean =>
  */
 export function withoutGuessedSidecars(stack: StackFacts, ofJob: readonly string[]): StackFacts {
   const kinds = stack.services.flatMap(({ image }) => kindOfImage(image) ?? []);
+  const runsJob = ({ name, fullName }: ServiceFacts): boolean =>
+    ofJob.includes(name) || ofJob.includes(fullName);
   const isConfirmed = (service: ServiceFacts): boolean =>
-    isKnownSidecar(service) ||
-    (!isSidecarByVariable(service) && (ofJob.includes(service.name) || ofJob.includes(service.fullName)));
-  const services = stack.services.map((service) =>
-    service.backsUp === undefined || isConfirmed(service)
+    isKnownSidecar(service) || (!isSidecarByVariable(service) && runsJob(service));
+  const services = stack.services.map((service) => {
+    if (runsJob(service) && isDatabaseClient(service, stack))
+      return { ...service, backsUp: 'the job runs in it', database: undefined };
+    return service.backsUp === undefined || isConfirmed(service)
       ? service
-      : { ...service, backsUp: undefined, database: kindOfService(service, kinds) },
-  );
+      : { ...service, backsUp: undefined, database: kindOfService(service, kinds) };
+  });
   return { ...stack, services };
 }
+
+/** Whether it has a server's image only for the client: its own command, no data directory, and the address of another server. */
+const isDatabaseClient = (service: ServiceFacts, { services }: StackFacts): boolean =>
+  service.database !== undefined &&
+  /^\s*[^\s-]/.test(service.run) &&
+  !new RegExp(programsOfAll('servers')).test(service.run) &&
+  !service.mounts.some(({ target }) => isDataDirectory(service, target)) &&
+  services.some(
+    (other) =>
+      other !== service &&
+      other.database === service.database &&
+      Object.values(service.environment).includes(other.name),
+  );
 
 export const schedulerReason = ({ image }: Pick<ServiceFacts, 'image'>): string | undefined =>
   SCHEDULERS.test(shortNameOf(image)) ? `its image is ${shortNameOf(image)}` : undefined;

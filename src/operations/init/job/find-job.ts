@@ -36,27 +36,40 @@ interface Context {
   readonly base: string;
 }
 
-/** A script that a service mounts runs in that service. @throws DrillError `usage` */
+/** @throws DrillError `usage` */
 export async function findJobStep(named: string, context: Context): Promise<JobStep> {
   const { stack } = context;
-  const [service] = allNamed(stack.services, named);
-  if (service) return inService(service, stack);
+  const found = findJobService(named, stack);
+  if (found) return inService(found.service, stack, found.script);
+  if (statSync(named, { throwIfNoEntry: false })?.isFile()) return await onManager(resolve(named), context);
+  throw usage(
+    `--job ${named}: neither a file nor a service of ${stack.name}`,
+    `Name the backup script, or one of these services: ${stack.services.map(({ name }) => name).join(', ')}.`,
+  );
+}
+
+/** Returns the service of that name, or the one that mounts that script, with its path in the container. */
+export function findJobService(
+  named: string,
+  stack: StackFacts,
+): { readonly service: ServiceFacts; readonly script?: string } | undefined {
+  const [called] = allNamed(stack.services, named);
+  if (called) return { service: called };
   const file = resolve(named);
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
-    throw usage(
-      `--job ${named}: neither a file nor a service of ${stack.name}`,
-      `Name the backup script, or one of these services: ${stack.services.map(({ name }) => name).join(', ')}.`,
-    );
-  for (const one of stack.services) {
-    // The application may mount the whole project, and with it a script for the host.
-    const isOwn = (directory: string): boolean =>
-      one.backsUp !== undefined && !stack.files.some((path) => isWithin(path, directory));
-    const mount = mountedFilesOf(one, stack).find(
-      ({ source }) => source === file || (isWithin(file, source) && isOwn(source)),
-    );
-    if (mount) return inService(one, stack, join(mount.target, relative(mount.source, file)));
-  }
-  return await onManager(file, context);
+  if (readIfText(file) === undefined) return undefined;
+  for (const service of stack.services)
+    for (const { source, target } of mountedFilesOf(service, stack).filter((one) =>
+      isWithin(file, one.source),
+    )) {
+      const script = join(target, relative(source, file));
+      // The application may mount the whole project, and with it a script for the host.
+      const isOwn =
+        source === file ||
+        listCallsIn(service, stack).some(({ included }) => included === script) ||
+        (service.backsUp !== undefined && !stack.files.some((path) => isWithin(path, source)));
+      if (isOwn) return { service, script };
+    }
+  return undefined;
 }
 
 /** @param script its path in the container, if the user has named it */

@@ -129,12 +129,17 @@ function readTar({ call, view, stdout }: JobCommand): Transfer[] {
     .flatMap((word) => /^(--(?:file|directory))=(.*)/.exec(word)?.slice(1) ?? word);
   const members: { folder: string; word: string }[] = [];
   let [folder, file, creates] = [call.folder, '-', false];
+  // A computed directory, such as that of `mktemp`, is absolute.
+  const enter = (word: string): string =>
+    word.startsWith('$')
+      ? posix.resolve(call.folder, word.replace(/^\$\w+$/, '$?'))
+      : posix.resolve(folder, word);
   for (let at = 0; at < words.length; at++) {
     const word = words[at] ?? '';
     const letters = /^-[a-z]+$/i.test(word) || (at === 0 && !word.startsWith('-')) ? word : '';
     creates ||= letters.includes('c') || word === '--create';
     if (letters.includes('f') || word === '--file') file = words[++at] ?? '-';
-    else if (word === '-C' || word === '--directory') folder = posix.resolve(folder, words[++at] ?? '');
+    else if (word === '-C' || word === '--directory') folder = enter(words[++at] ?? '');
     else if (word === '--exclude') at++;
     else if (letters === '' && !word.startsWith('-')) members.push({ folder, word });
   }

@@ -226,6 +226,31 @@ test('names the env file that a script sources, and asks for one that only produ
   expect(drill).not.toHaveProperty('env');
 });
 
+test('finds the script in a service of an inactive profile, which has the image of the database', async () => {
+  const script = await write(
+    'ops/save.sh',
+    'work=$(mktemp -d); pg_dump >$work/db.sql; tar czf /out/$(date +%F).tgz -C /data uploads -C $work db.sql',
+  );
+  const save = {
+    image: 'postgres:17',
+    profiles: ['tools'],
+    command: 'sh /ops/save.sh',
+    environment: { PGHOST: 'db' },
+    volumes: ['./ops:/ops:ro', ...SIDECAR.volumes.slice(1)],
+  };
+  const project = await write('compose.yml', {
+    services: { web: WEB, db: DB, save },
+    volumes: { db: {}, uploads: {} },
+  });
+  const { file } = await initDrill([project], { project: home, job: [script], compose: true });
+  expect(parse(await readText(file))).toEqual({
+    compose: '../compose.yml',
+    backup: { in: 'save' },
+    from: { directory: '/mnt/nas' },
+    restore: { db: { postgres: '/*.tgz/db.sql' }, uploads: { files: '/*.tgz/uploads' } },
+  });
+});
+
 test('refuses a job that is neither a file nor a service', async () => {
   await expect(propose('', {}, ['bakup'])).rejects.toMatchObject({
     message: '--job bakup: neither a file nor a service of shop',
