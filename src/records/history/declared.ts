@@ -17,7 +17,7 @@ export function findDeclared(
   const usual = new Set(listDrillFiles(root).map(({ name }) => name));
   let all: ReadonlySet<string> | undefined;
   const findAll = (): ReadonlySet<string> => {
-    const exclude = ['**/node_modules', '**/.*', relative(root, reports)];
+    const exclude = ['**/node_modules', '**/.*', relative(root, reports)].filter(Boolean);
     const files = globSync('**/*.drill.{ts,[yY]*[mM][lL]}', { cwd: root, exclude });
     return new Set(files.map((file) => toDrillFile(file).name));
   };

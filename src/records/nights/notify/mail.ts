@@ -46,7 +46,12 @@ export async function sendMail(
   } catch (error) {
     const reason = reasonOf(error).replace(/^.*wrong version number.*$/, NO_TLS);
     // The server would answer the same to the same mail.
-    const isFinal = (error as { permanent?: boolean }).permanent === true;
+    const { permanent, code, responseCode } = error as {
+      permanent?: boolean;
+      code?: string;
+      responseCode?: number;
+    };
+    const isFinal = permanent === true || (code === 'EENVELOPE' && responseCode === undefined);
     throw isFinal ? new DrillError(reason, { code: 'not-delivered' }) : new TemporaryFailure(reason);
   } finally {
     transport.close();
