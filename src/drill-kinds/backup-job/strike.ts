@@ -58,7 +58,12 @@ export async function strike(failure: PlannedFailure, context: Context): Promise
   const anonymous = await findAnonymousData(seeded.session, seeded.data, drill.layout.mounts);
   const containers = isTotal ? [] : await inspectContainers(seeded.session);
   const shares = isTotal ? [] : await keepShares(seeded.session);
-  const recovery = new Recovery(drill, seeded, backup, { containers, shares, recorder });
+  const recovery = new Recovery(drill, seeded, backup, {
+    failure: failure.name,
+    containers,
+    shares,
+    recorder,
+  });
   const app = new DrilledApp(recovery);
   const aftermath = await failure.failure.disaster(app);
   const damage = hasProof(aftermath)

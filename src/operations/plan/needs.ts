@@ -66,7 +66,7 @@ function describeMachines(read: ReadDrill): string {
 async function describeInstallation(packages: readonly string[]): Promise<string> {
   const manifest = await readFile(join(PROJECT, 'package.json'), 'utf8').catch(() => '');
   const install = manifest.includes('"swarm-drill"')
-    ? '`npm ci`'
+    ? '`npm ci --allow-git=root`'
     : '`npm install --save-dev --allow-git=root <git URL of swarm-drill>`';
   return `Install ${list(['Node.js 26', 'git', ...packages])}. Clone this project, add the files that git lacks, and run ${install} in it.`;
 }

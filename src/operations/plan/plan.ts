@@ -106,6 +106,14 @@ function judgeStored(
         ]
       : []),
     ...(last ? describeForecast(last) : []),
+    ...failures[0].job.read.stacks.flatMap(({ name, files: [file] }) => {
+      const own =
+        read.knownStacks.find((one) => one.name === name) ??
+        read.knownStacks.find(({ files }) => files[0] === file);
+      return own && own.name !== name
+        ? `The steps name ${name}, but in production it is called ${own.name}. Give it that name in the drill of the backup job, and run that again.`
+        : [];
+    }),
     ...(isComparable && deployed !== real
       ? [
           `Production has other compose files than the drill of the backup job. Wherever a step names ${deployed}, use ${real}.`,

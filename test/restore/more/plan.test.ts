@@ -1,14 +1,10 @@
 // The drills of a stack on three managers and a worker give a recovery plan. Its commands are typed, as printed, on real machines.
 // `GIB=2` fills the backup with that much data, and compares the plan's estimate with the measured recovery.
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { execa } from 'execa';
-import markdownIt from 'markdown-it';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { monotonic } from '../../../src/support/clock.ts';
 import { needs } from '../../support/needs.ts';
-import { MAIN } from '../../support/program.ts';
 import { Hoster, type NewMachine } from '../support/machines.ts';
+import { drillAndPlan, JOB, SET_UP, typeSection } from '../support/plan.ts';
 import {
   DB_PASSWORD,
   DRILL,
@@ -50,9 +46,6 @@ const STACK = {
   secrets: { db_password: { external: true } },
 };
 
-const JOB = `set -e; now=$(date +%F-%H%M%S); export PGPASSWORD=$(cat /run/secrets/db_password)
-pg_dump -h db -U shop -f /out/new shop; tar -C /media -cf /out/uploads-$now.tar .; mv /out/new /out/shop-$now.sql`;
-
 const common = { stack: { shop: '../stack.yml' }, images: '../../shop.tar' };
 const seen = { '/mnt/seen': DRILL.restore['/mnt/seen'] };
 
@@ -75,7 +68,7 @@ const DRILLS = {
       { in: 'db', sql: '../../production/shop.sql' },
       { files: '../web.conf', into: 'uploads' },
     ],
-    backup: { in: 'backup', command: JOB },
+    backup: { in: 'backup', command: `export PGPASSWORD=$(cat /run/secrets/db_password); ${JOB}` },
     from: { directory: '/mnt/out' },
     restore: { db: { postgres: '/shop-*.sql' }, uploads: { files: '/uploads-*.tar' }, ...seen },
     disaster: ['total-loss', 'data-node-lost', 'quorum-lost', 'volume-removed'],
@@ -86,18 +79,6 @@ const DRILLS = {
 /** The data is on the only worker. */
 const onWorker = (name: string) => ({ WORKER_1: `ann@${name}`, NODE_DATA: `ann@${name}` });
 
-/** Returns the blocks of code below each heading. */
-function codeByHeading(markdown: string): Map<string, string[]> {
-  const tokens = markdownIt().parse(markdown, {});
-  const sections = new Map<string, string[]>();
-  let blocks: string[] = [];
-  for (const [index, { type, content }] of tokens.entries())
-    if (type === 'heading_open')
-      sections.set(tokens[index + 1]?.content.replace(/^\d+\. /, '') ?? '', (blocks = []));
-    else if (type === 'code_block') blocks.push(content);
-  return sections;
-}
-
 describe('the plan of three managers and a worker', needs('root', 'restic'), () => {
   let hoster: Hoster;
   let plan: string;
@@ -105,28 +86,16 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
   const machines = new Map<string, NewMachine>();
   const machine = (name: string) => machines.get(name) as NewMachine;
 
-  /** As "Before you start" says. Images are loaded, since there is no registry. */
   const rent = (...names: string[]) =>
     Promise.all(
       names.map(async (name) => {
         machines.set(name, await hoster.rent(name, rented++));
-        await machine(name).root.ok(`docker load --input /mnt/shop.tar; docker load --input /mnt/tools.tar
-cp -r /mnt/shop /srv/shop; ln -s /mnt/restic /mnt/shop.tar /srv/`);
+        await machine(name).root.ok(SET_UP);
       }),
     );
 
-  /** Types the block of variables, these values, and then every command of the section on `m1`. */
-  async function follow(title: string, values: Record<string, string>): Promise<void> {
-    const sections = codeByHeading(plan);
-    const commands = sections.get(title) ?? [];
-    expect(commands, plan).not.toEqual([]);
-    const set = Object.entries({ ADDRESS: '172.31.250.10', ...values }).map(
-      ([name, value]) => `${name}='${value}'`,
-    );
-    const confirm = 'npx() { command "$@" --yes; }';
-    const variables = sections.get('Before you start') ?? [];
-    await machine('m1').root.ok(['cd /srv/shop', confirm, ...variables, ...set, ...commands].join('\n'));
-  }
+  const follow = (title: string, values: Record<string, string>) =>
+    typeSection(machine('m1'), plan, title, { ADDRESS: '172.31.250.10', ...values });
 
   async function expectTheShop(dataNode: string, nodes: string): Promise<void> {
     const { root } = machine(dataNode);
@@ -148,15 +117,7 @@ cp -r /mnt/shop /srv/shop; ln -s /mnt/restic /mnt/shop.tar /srv/`);
       'out/.keep': '',
       ...DRILLS,
     });
-    const cwd = join(hoster.shared, 'shop');
-    const output = join(hoster.shared, 'plan.md');
-    const reports = join(hoster.shared, 'reports');
-    await execa(process.execPath, [MAIN, 'run', ...(GIB ? ['--jobs', '1'] : []), '--reports', reports], {
-      cwd,
-    });
-    await execa(process.execPath, [MAIN, 'export', reports, '--format', 'plan', '--output', output], { cwd });
-    plan = await readFile(output, 'utf8');
-    if (process.env['SHOW']) console.error(plan);
+    plan = await drillAndPlan(hoster, ...(GIB ? ['--jobs', '1'] : []));
   });
   afterAll(() => hoster[Symbol.asyncDispose]());
 

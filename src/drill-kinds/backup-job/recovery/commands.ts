@@ -1,6 +1,6 @@
 // What people type on real machines for each step of a recovery. All of it is typed in one shell, in the
 // project's directory on a manager. It has no value of the lab: what differs is a variable.
-import { dirname, isAbsolute, relative } from 'node:path';
+import { relative } from 'node:path';
 import { SWARM_PORT } from '../../../lab/swarm/membership.ts';
 import { startConstraint } from '../../../lab/swarm/service/hold.ts';
 import { DRILL_VARIABLE } from '../../../model/failure.ts';
@@ -9,20 +9,19 @@ import type { PlannedNode } from '../../../pipeline/deploy/nodes.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import type { Stacks } from '../../../pipeline/deploy/session.ts';
 import type { PlannedRunbook } from '../../../pipeline/restore/runbook/plan.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { PROJECT } from '../../../support/project.ts';
 import type { StepOptions } from '../../../support/trace.ts';
 import {
   describeNode,
   hasOpenRole,
+  hostsOf,
   isPinned,
   type NodeVariable,
   variableOf,
-  withoutOpenPins,
+  withoutPins,
 } from './node-names.ts';
-
-const RESTORE = `npx swarm-drill restore "$${DRILL_VARIABLE}"`;
+import { RESTORE, resumeLines, startLine } from './start-lines.ts';
 
 const VARIABLES: Readonly<Record<string, string>> = {
   [DRILL_VARIABLE]: 'the drill of your stored backup',
@@ -39,26 +38,36 @@ export class Commands {
   /** The other new nodes. */
   #added: readonly PlannedNode[] = [];
 
-  constructor(layout: Pick<Stacks, 'nodes' | 'stacks'>) {
-    this.#layout = layout;
+  readonly #isAnyManager: boolean;
+
+  /** @param failure its name */
+  constructor(layout: Pick<Stacks, 'nodes' | 'stacks'>, failure: string) {
+    // The lab has chosen these managers. In production others may be lost, so no command may touch their data or labels.
+    this.#isAnyManager = failure === 'manager-lost' || failure === 'quorum-lost';
+    this.#layout = this.#isAnyManager ? withoutPins(layout, () => true) : layout;
   }
 
   /** Call it before the commands that name these nodes. */
   replacing(lost: readonly PlannedNode[]): void {
-    const managers = this.#layout.nodes.nodes.filter(({ role }) => role === 'manager');
-    this.#first = managers.every((one) => lost.includes(one)) ? managers[0] : undefined;
-    this.#added = lost.filter((one) => one !== this.#first);
+    const all = this.#layout.nodes.nodes;
+    const isLost = ({ name }: PlannedNode): boolean => lost.some((one) => one.name === name);
+    const managers = all.filter(({ role }) => role === 'manager');
+    this.#first = managers.every(isLost) ? managers[0] : undefined;
+    this.#added = all.filter((one) => isLost(one) && one !== this.#first);
   }
 
   /** @param workers those that still belong to the lost swarm */
   newSwarm(workers: readonly PlannedNode[] = []): StepOptions {
     const first = this.#first ? [this.#first] : [];
-    return this.#typed('Switch off the lost machines. Start a new swarm on machines that have Docker.', [
-      ...workers.map((node) => `${this.#dockerOn(node)} swarm leave --force`),
-      'docker swarm init --advertise-addr "$ADDRESS"',
-      ...this.#joinLines([...this.#added, ...workers]),
-      ...this.#labelLines([...first, ...this.#added, ...workers]),
-    ]);
+    return this.#typed(
+      `Switch off the lost machines. Start a new swarm on machines that have Docker.${this.#hostNotes}`,
+      [
+        ...workers.map((node) => `${this.#dockerOn(node)} swarm leave --force`),
+        'docker swarm init --advertise-addr "$ADDRESS"',
+        ...this.#joinLines([...this.#added, ...workers]),
+        ...this.#labelLines([...first, ...this.#added, ...workers]),
+      ],
+    );
   }
 
   forceCluster(): StepOptions {
@@ -68,8 +77,9 @@ export class Commands {
     );
   }
 
-  /** @param services full names of those whose data is lost @param hasQuorum whether lost managers are still members of raft */
-  removeLost(services: readonly string[], hasQuorum: boolean): StepOptions {
+  /** @param withData full names of the services whose data is lost @param hasQuorum whether lost managers are still members of raft */
+  removeLost(withData: readonly string[], hasQuorum: boolean): StepOptions {
+    const services = this.#isAnyManager ? [] : withData;
     const demote = [
       'docker node demote $LOST',
       "while docker node inspect -f '{{json .ManagerStatus}}' $LOST | grep -qvx null; do sleep 1; done",
@@ -88,14 +98,15 @@ export class Commands {
   }
 
   join(): StepOptions {
-    return this.#typed('Join new machines that have Docker.', [
-      ...this.#joinLines(this.#added),
-      ...this.#labelLines(this.#added),
-    ]);
+    return this.#typed(
+      `Join new machines that have Docker.${this.#isAnyManager ? ' Give them the labels of the lost ones.' : this.#hostNotes}`,
+      [...this.#joinLines(this.#added), ...this.#labelLines(this.#added)],
+    );
   }
 
-  /** @param missing the external objects that the swarm lacks */
+  /** @param held full names of the services whose data is yet to be restored @param missing the external objects that the swarm lacks */
   deploy(
+    held: readonly string[] = [],
     missing: readonly Pick<ReadValue, 'kind' | 'name'>[] = [],
     networks: readonly string[] = [],
   ): StepOptions {
@@ -109,9 +120,15 @@ export class Commands {
       ...networks.map((name) =>
         commandLine(['docker', 'network', 'create', '--driver', 'overlay', '--attachable', name]),
       ),
-      ...this.#layout.stacks.map(startLine),
+      ...this.#layout.stacks.map((stack) => startLine(stack, held)),
     ];
-    return this.#typed('Start the application.', lines, files);
+    return this.#typed(
+      held.length > 0
+        ? 'Deploy the application. The services without data wait for the restore.'
+        : 'Start the application.',
+      lines,
+      files,
+    );
   }
 
   /** @param isEarlier whether the newest backup is bad */
@@ -129,11 +146,13 @@ export class Commands {
 
   restoreOnly(targets: readonly string[]): StepOptions {
     const only = commandLine(targets.flatMap((name) => ['--only', name]));
-    // The restore starts only the containers that it has stopped.
-    const projects = this.#layout.stacks.filter(({ project }) => project);
+    if (this.#isAnyManager)
+      return this.#typed(
+        `If a lost manager had data, restore it as the recovery plan says for that node. In the drill, that was ${targets.join(' and ')}.`,
+        [],
+      );
     return this.#typed(`Restore ${targets.join(' and ')}. ${AFTER_RESTORE}`, [
-      this.#restoreLine([only, '--set-aside']),
-      ...projects.map(startLine),
+      [this.#restoreLine([only, '--set-aside']), ...this.#layout.stacks.flatMap(resumeLines)].join(' &&\n'),
     ]);
   }
 
@@ -145,7 +164,9 @@ export class Commands {
         )
       : this.#typed(
           'You are done when every service runs, and the application responds.',
-          this.#layout.stacks.map((stack) => inFolder(stack, composeWords(stack, ['ps', '--all']))),
+          this.#layout.stacks.map(({ name }) =>
+            commandLine(['docker', 'ps', '--all', '--filter', `label=com.docker.compose.project=${name}`]),
+          ),
         );
   }
 
@@ -165,7 +186,19 @@ export class Commands {
     const isByRole = this.#first !== undefined || this.#added.length > 1;
     const among = this.#named.map(({ name }) => name);
     const isNew = this.#first !== undefined || this.#added.includes(node);
-    return variableOf(node.name, among, isByRole && isNew ? withoutOpenPins(this.#layout) : this.#layout);
+    return variableOf(
+      node.name,
+      among,
+      isByRole && isNew ? withoutPins(this.#layout, hasOpenRole) : this.#layout,
+    );
+  }
+
+  /** A label can be set, but a host name or address must be that of the lost machine. */
+  get #hostNotes(): string {
+    const hosts = [this.#first ?? [], this.#added].flat().flatMap((node) => hostsOf(node, this.#layout));
+    return hosts
+      .map(({ text }) => ` One must meet the constraint \`${text}\`, or you must change that.`)
+      .join('');
   }
 
   #addressOf = (node: PlannedNode): string => `"ssh://$${this.#variableOf(node).name}"`;
@@ -217,7 +250,7 @@ export class Commands {
 
   get #machine(): string {
     if (!orchestratorOf(this.#layout).hasNodes) return this.#first ? 'the new machine' : 'the machine';
-    const layout = withoutOpenPins(this.#layout);
+    const layout = withoutPins(this.#layout, hasOpenRole);
     const first = layout.nodes.nodes.find(({ name }) => name === this.#first?.name);
     return first ? `a new ${describeNode(first, layout)}` : 'a manager that runs';
   }
@@ -225,30 +258,3 @@ export class Commands {
 
 const AWAIT_LEADER = 'until docker node ls; do sleep 2; done';
 const AFTER_RESTORE = 'Confirm the plan, and then follow the list "Left to do".';
-
-const composeWords = ({ project }: StackFacts, words: readonly string[]): string[] => [
-  ...['docker', 'compose', ...(project?.options ?? [])],
-  ...words,
-];
-
-function startLine(stack: StackFacts): string {
-  const files = stack.files.flatMap((file) => ['--compose-file', file]);
-  return inFolder(
-    stack,
-    stack.project
-      ? composeWords(stack, ['up', '--detach'])
-      : ['docker', 'stack', 'deploy', ...files, '--with-registry-auth', stack.name],
-  );
-}
-
-/** Runs it beside the compose files, with production's values of their variables. */
-function inFolder({ project, files: [file = ''], variables }: StackFacts, words: readonly string[]): string {
-  const folder = project?.folder ?? dirname(file);
-  const path = relative(PROJECT, folder);
-  const before = [
-    ...(variables.length > 0 ? [`values=$(${RESTORE} --print-env)`, 'eval "$values"'] : []),
-    ...(path === '' ? [] : [commandLine(['cd', path])]),
-  ];
-  const line = commandLine(words.map((word) => (isAbsolute(word) ? relative(folder, word) || '.' : word)));
-  return before.length === 0 ? line : `(${[...before, line].join(' && ')})`;
-}

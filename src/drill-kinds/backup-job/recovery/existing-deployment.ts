@@ -12,8 +12,7 @@ import { type Deployment, servicesOf, type Session } from '../../../pipeline/dep
 import { holdServices } from '../../../pipeline/deploy/deploy.ts';
 import type { AffectedServices } from '../../../project/drill-file/affected-services.ts';
 import { seconds } from '../../../support/clock.ts';
-import { step, withoutFacts } from '../../../support/trace.ts';
-import type { Commands } from './commands.ts';
+import { step, type StepOptions, withoutFacts } from '../../../support/trace.ts';
 
 /** @param session with only the affected services */
 export const existingDeployment = (session: Session, affected: AffectedServices): Deployment => ({
@@ -55,11 +54,11 @@ async function holdTasks(session: Session): Promise<void> {
   }
 }
 
-/** Deploys the stacks if they are gone, with every service held back. @returns whether they were gone */
+/** Deploys the stacks if they are gone, with every service held back. @param typed gets the external objects and networks that are missing @returns whether they were gone */
 export async function deployAgain(
   session: Session,
   externals: readonly ReadValue[],
-  commands: Commands,
+  typed: (...missing: [readonly ReadValue[], readonly string[]]) => StepOptions,
 ): Promise<boolean> {
   const { swarm, stacks } = session;
   // The files of the project are still on the nodes, and the application may have changed them.
@@ -96,7 +95,7 @@ export async function deployAgain(
         await holdServices(session);
         await deploymentOf(again).deploy(lost, hasNetworks ? [] : stacks);
       }),
-    commands.deploy(lost, hasNetworks ? [] : externalNetworksOf(stacks)),
+    typed(lost, hasNetworks ? [] : externalNetworksOf(stacks)),
   );
   return true;
 }

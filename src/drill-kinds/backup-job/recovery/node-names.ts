@@ -23,15 +23,21 @@ const servicesOn = (node: PlannedNode, { nodes, stacks }: Layout): ServiceFacts[
     .flatMap(({ services }) => services)
     .filter(({ fullName }) => nodes.homes.get(fullName) === node.name);
 
+const unique = (pins: readonly Pin[]): Pin[] => [...new Map(pins.map((pin) => [pin.text, pin])).values()];
+
+export const hostsOf = (node: PlannedNode, layout: Layout): Pin[] =>
+  unique(
+    servicesOn(node, layout)
+      .flatMap((service) => hostOf(service) ?? [])
+      .map(({ field, value }) => ({ text: `${field} == ${value}`, word: value })),
+  );
+
 function pinsOf(node: PlannedNode, layout: Layout): Pin[] {
-  const hosts = servicesOn(node, layout)
-    .flatMap((service) => hostOf(service) ?? [])
-    .map(({ field, value }) => ({ text: `${field} == ${value}`, word: value }));
   const labels = Object.entries(node.labels).map(([key, value]) => {
     const isShared = layout.nodes.nodes.some(({ labels: other }) => (other[key] ?? value) !== value);
     return { text: `the label ${key}=${value}`, word: isShared ? `${key}_${value}` : key };
   });
-  return [...new Map([...hosts, ...labels].map((pin) => [pin.text, pin])).values()];
+  return [...hostsOf(node, layout), ...labels];
 }
 
 export const isPinned = (node: PlannedNode, layout: Layout): boolean => pinsOf(node, layout).length > 0;
@@ -51,10 +57,13 @@ export function describeNode(node: PlannedNode, layout: Layout): string {
   return pins.length === 0 ? node.role : `${roleOf(node, layout)} with ${pins.join(' and ')}`;
 }
 
-/** Returns the layout as if the nodes with an open role had no constraints, so that they are named by the lab's role. */
-export function withoutOpenPins(layout: Layout): Layout {
+/** Returns the layout as if some nodes had no constraints, so that they are named by their role in the lab. */
+export function withoutPins(
+  layout: Layout,
+  isChosen: (node: PlannedNode, layout: Layout) => boolean,
+): Layout {
   const { nodes } = layout;
-  const open = new Set(nodes.nodes.filter((node) => hasOpenRole(node, layout)).map(({ name }) => name));
+  const open = new Set(nodes.nodes.filter((node) => isChosen(node, layout)).map(({ name }) => name));
   return {
     stacks: layout.stacks,
     nodes: {

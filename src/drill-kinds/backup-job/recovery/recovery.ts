@@ -47,6 +47,8 @@ export class Recovery {
     seeded: Seeded,
     backup: TakenBackup,
     parts: Pick<Recovery, 'containers'> & {
+      /** Its name. */
+      readonly failure: string;
       readonly shares: readonly Share[];
       readonly recorder: RestoreRecorder;
     },
@@ -55,7 +57,7 @@ export class Recovery {
     this.backup = backup;
     this.containers = parts.containers;
     this.session = seeded.session;
-    this.commands = new Commands(seeded.session);
+    this.commands = new Commands(seeded.session, parts.failure);
     this.#seeded = seeded;
     this.#shares = parts.shares;
     this.#recorder = parts.recorder;

@@ -8,7 +8,7 @@ import { emptyMount } from '../../../pipeline/deploy/empty-mount.ts';
 import type { ReadValue } from '../../../pipeline/deploy/externals.ts';
 import { createBindSources } from '../../../pipeline/deploy/host-files.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
-import type { Session } from '../../../pipeline/deploy/session.ts';
+import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
 import { restoreData, startOthers } from '../../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
 import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
@@ -61,7 +61,9 @@ export async function restoreGroup(
   context: Context,
 ): Promise<Omit<RestoredGroup, 'group'>> {
   const { commands } = context;
-  const isRedeployed = await deployAgain(session, context.externals, commands);
+  const isRedeployed = await deployAgain(session, context.externals, (...missing) =>
+    commands.deploy(waitingFor(session, group, context.backup), ...missing),
+  );
   const files = { ...selectData(context.backup.data, group, false), servers: [] };
   const survivors =
     isRedeployed && files.mounts.length > 0
@@ -84,6 +86,15 @@ export async function restoreGroup(
       hasCommand ? commands.deploy() : {},
     );
   return { ...restored, survivors };
+}
+
+/** Returns the full names of the services that must not start before the group is restored. A sidecar would back up empty data. */
+function waitingFor(session: Session, group: TargetGroup, { found }: TakenBackup): string[] {
+  const users = found.stored.flatMap(({ target }) =>
+    group.targets.includes(target.name) ? target.services : [],
+  );
+  const sidecars = servicesOf(session).flatMap(({ fullName, backsUp }) => (backsUp ? fullName : []));
+  return users.length > 0 ? [...users, ...sidecars] : [];
 }
 
 async function replaceData(

@@ -1,0 +1,56 @@
+// The lines that start an application on real machines, with production's values of the variables in its compose files.
+import { dirname, isAbsolute, relative } from 'node:path';
+import { startConstraint } from '../../../lab/swarm/service/hold.ts';
+import { DRILL_VARIABLE } from '../../../model/failure.ts';
+import type { StackFacts } from '../../../project/compose/facts.ts';
+import { commandLine } from '../../../support/program/shell.ts';
+import { PROJECT } from '../../../support/project.ts';
+
+export const RESTORE = `npx swarm-drill restore "$${DRILL_VARIABLE}"`;
+
+/** Only the drill of the stored backup knows whether production has any. A project may lack that drill. */
+const SET_VARIABLES = [`values=$([ -z "$${DRILL_VARIABLE}" ] || ${RESTORE} --print-env)`, 'eval "$values"'];
+
+/** @param held full names of the services of a swarm that wait until a restore starts them */
+export function startLine(stack: StackFacts, held: readonly string[] = []): string {
+  if (stack.project) return composeUp(stack, []);
+  const services = stack.services
+    .filter(({ fullName }) => held.includes(fullName))
+    .map(({ name, fullName }) => [
+      name,
+      { deploy: { placement: { constraints: [startConstraint(fullName)] } } },
+    ]);
+  const overlay = services.length > 0 && { version: stack.version, services: Object.fromEntries(services) };
+  const files = [...stack.files, ...(overlay ? ['-'] : [])].flatMap((file) => ['--compose-file', file]);
+  return inFolder(
+    stack,
+    ['docker', 'stack', 'deploy', ...files, '--with-registry-auth', stack.name],
+    overlay,
+  );
+}
+
+/** A restore starts only the containers that it has stopped. This starts the others, except the backup sidecars. */
+export function resumeLines(stack: StackFacts): string[] {
+  const names = stack.services.flatMap(({ name, backsUp, schedules }) =>
+    (backsUp ?? schedules) ? [] : name,
+  );
+  return stack.project && names.length > 0
+    ? [composeUp(stack, ['--no-recreate', '--no-deps', ...names])]
+    : [];
+}
+
+const composeUp = (stack: StackFacts, words: readonly string[]): string =>
+  inFolder(stack, ['docker', 'compose', ...(stack.project?.options ?? []), 'up', '--detach', ...words]);
+
+/** Runs it beside the compose files. */
+function inFolder(
+  { project, files: [file = ''] }: StackFacts,
+  words: readonly string[],
+  input: object | false = false,
+): string {
+  const folder = project?.folder ?? dirname(file);
+  const path = relative(PROJECT, folder);
+  const line = commandLine(words.map((word) => (isAbsolute(word) ? relative(folder, word) || '.' : word)));
+  const pipe = input ? `${commandLine(['echo', JSON.stringify(input)])} | ` : '';
+  return `(${[...SET_VARIABLES, ...(path === '' ? [] : [commandLine(['cd', path])]), pipe + line].join(' && ')})`;
+}

@@ -1,0 +1,53 @@
+// Makes the recovery plan of the project in /mnt/shop, and types its commands on a machine.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import markdownIt from 'markdown-it';
+import { MAIN } from '../../support/program.ts';
+import type { Hoster, NewMachine } from './machines.ts';
+
+export const JOB = `set -e; now=$(date +%F-%H%M%S)
+pg_dump -h db -U shop -f /out/new shop; tar -C /media -cf /out/uploads-$now.tar .; mv /out/new /out/shop-$now.sql`;
+
+/** As "Before you start" says. Images are loaded, since there is no registry. */
+export const SET_UP = `docker load --input /mnt/shop.tar; docker load --input /mnt/tools.tar
+cp -r /mnt/shop /srv/shop; ln -s /mnt/restic /mnt/shop.tar /srv/`;
+
+/** Runs all drills, which have to recover. @returns the plan as Markdown */
+export async function drillAndPlan({ shared }: Hoster, ...options: string[]): Promise<string> {
+  const [cwd, output, reports] = [join(shared, 'shop'), join(shared, 'plan.md'), join(shared, 'reports')];
+  await execa(process.execPath, [MAIN, 'run', ...options, '--reports', reports], { cwd });
+  await execa(process.execPath, [MAIN, 'export', reports, '--format', 'plan', '--output', output], { cwd });
+  const plan = await readFile(output, 'utf8');
+  if (process.env['SHOW']) console.error(plan);
+  return plan;
+}
+
+/** Returns the blocks of code below each heading. */
+function codeByHeading(markdown: string): Map<string, string[]> {
+  const tokens = markdownIt().parse(markdown, {});
+  const sections = new Map<string, string[]>();
+  let blocks: string[] = [];
+  for (const [index, { type, content }] of tokens.entries())
+    if (type === 'heading_open')
+      sections.set(tokens[index + 1]?.content.replace(/^\d+\. /, '') ?? '', (blocks = []));
+    else if (type === 'code_block') blocks.push(content);
+  return sections;
+}
+
+/** Types the block of variables, these values, and then every command of the section. It confirms what a restore asks. */
+export function typeSection(
+  { root }: NewMachine,
+  plan: string,
+  title: string,
+  values: Record<string, string> = {},
+): Promise<string> {
+  const sections = codeByHeading(plan);
+  const commands = sections.get(title) ?? [];
+  if (commands.length === 0) throw new Error(`no commands below "${title}":\n${plan}`);
+  const set = Object.entries(values).map(([name, value]) => `${name}='${value}'`);
+  const confirm = 'npx() { command "$@" --yes; }';
+  return root.ok(
+    ['cd /srv/shop', confirm, ...(sections.get('Before you start') ?? []), ...set, ...commands].join('\n'),
+  );
+}
