@@ -27,7 +27,7 @@ await testVariants({
     code: `disaster: (app) => ${DROP},
       async recover(app) {
         await app.restore('db');
-        await app.run('web', 'tar -xzf - -C /uploads', { input: Buffer.from(await app.run('backup', 'base64 /backups/uploads-*'), 'base64') });
+        await app.run('web', 'tar -xzf - -C /uploads', { input: Buffer.from(await app.run('backup', 'base64 $(ls /backups/uploads-* | tail -1)'), 'base64') });
       }`,
     expected: { '': red('data-rolled-back', { subject: 'volume uploads' }) },
   },
