@@ -1837,6 +1837,12 @@ older-backups-gone:
     text: "older backups (db): the repository went from 30 backups to 1 (30 disappeared; the oldest backup is now from 2026-12-21)"
 one-night-only:
   - text: "the job ran only once (`nights: 1`), so the drill did not test that it works again"
+only-older-backup:
+  - subject: db
+    params:
+      path: /shop.sql.gz
+    text: the backup job deleted the last good backup of db (/shop.sql.gz) after one day and kept only an older one, so damage that is noticed late loses all changes since that older backup
+    advice: "Keep the backups of the last days too, as with `--keep-daily 7`. If you accept that loss, add `{ name: noticed-late, skip: <reason> }` to `disaster`"
 only-one-manager:
   - subject: m1
     text: "m1: is the only manager"

@@ -90,6 +90,16 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     fields: { from: { archives: '/mnt/nas' }, restore: { data: { files: '/' } } },
     expected: { 'total-loss': ['inconclusive', 'increment-not-applied'] },
   },
+  // What `--keep-weekly` does on most days of the week.
+  'keeps-oldest-and-newest': {
+    of: 'files',
+    script: `set -e; export BORG_REPO=$out; borg create ::{now} $data; borg list --short | sed '1d;$d' | xargs -I% borg delete ::%`,
+    fields: {
+      from: { borg: '/mnt/nas', env },
+      restore: { data: { files: '/var/lib/docker/volumes/lib_data/_data' } },
+    },
+    expected: { 'noticed-late': ['inconclusive', 'only-older-backup'] },
+  },
   'date-in-a-file': {
     of: 'files',
     script: 'grep -sq $today $out/last-run || tar -cf $out/lib.tar -C $data .; echo $today >$out/last-run',

@@ -6,12 +6,12 @@ import { findOptionsOf } from '../../../pipeline/restore/restorer/find-backup.ts
 import { found } from '../../../pipeline/verify/baseline/job/nights/wording.ts';
 import { readSnapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { inspectContainers, isRunning } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
-import { isFinding, reasonOf } from '../../../support/errors.ts';
+import { reasonOf } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import { findInCopy, type TakenBackup } from '../take-backup.ts';
 import { type LaterCopy, sameTargetIn } from './good-backup.ts';
 import { collectAgain, describe, lostBy, type Night, tryJob } from './later-night.ts';
-import { toError } from './to-error.ts';
+import { ignoreFinding, toError } from './to-error.ts';
 import { listUntouched } from './untouched.ts';
 
 /** Longer than most retention periods. It also changes the day of the week and of the month. */
@@ -84,10 +84,7 @@ async function findClaimed(
 const findNewest = (good: StoredTarget, { read }: LaterCopy): Promise<StoredTarget | undefined> =>
   findTarget(sameTargetIn(read, good), findOptionsOf(read)).then(
     (one) => ({ ...one, target: good.target }),
-    (error: unknown) => {
-      if (isFinding(error)) return undefined;
-      throw error;
-    },
+    ignoreFinding,
   );
 
 /** @param servers those that refused the job, if it exited with code 0 all the same */

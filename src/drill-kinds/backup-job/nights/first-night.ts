@@ -12,7 +12,7 @@ import type { Seeded } from '../deploy-seeded.ts';
 import type { JobDrill } from '../read-job.ts';
 import { runJobOnce } from '../run-once.ts';
 import { copyIn, findInCopy } from '../take-backup.ts';
-import { toError } from './to-error.ts';
+import { ignoreFinding, toError } from './to-error.ts';
 
 /** @throws DrillError as `runJobOnce` */
 export async function runFirstNight(drill: JobDrill, seeded: Seeded): Promise<void> {
@@ -29,10 +29,6 @@ export async function runFirstNight(drill: JobDrill, seeded: Seeded): Promise<vo
     keepAndAge(),
     step('add, change and remove markers', () => markNight(drill, seeded, SECOND_NIGHT, FIRST_NIGHT)),
   ]);
-}
-
-function ignoreFinding(error: unknown): void {
-  if (!isFinding(error)) throw error;
 }
 
 /** The dump of a database file lacks the markers beside that file, so the database gets its own. */

@@ -12,7 +12,7 @@ import type { Seeded } from '../deploy-seeded.ts';
 import type { JobDrill } from '../read-job.ts';
 import { copyIn, findInCopy, type TakenBackup } from '../take-backup.ts';
 import { findLeft, type LaterCopy, type Left } from './good-backup.ts';
-import { toError } from './to-error.ts';
+import { ignoreFinding, toError } from './to-error.ts';
 
 export interface Night {
   readonly drill: JobDrill;
@@ -72,30 +72,54 @@ export async function collectAgain(
   return { later, left };
 }
 
-/** Returns the backup as the storage has it now. @throws DrillError a finding if a part of it is gone */
+/** Returns the backup as the storage has it now. @throws DrillError a finding if a part of it is gone, with no older backup left */
 export async function requireLeft(night: Night, points?: Points): Promise<TakenBackup> {
-  const { backup } = night;
-  const { left } = await collectAgain(night, points);
-  return { ...backup, found: { ...backup.found, stored: requireAll(night, backup.found.stored, left) } };
+  const { backup, seeded } = night;
+  const { later, left } = await collectAgain(night, points);
+  // A rule such as `--keep-weekly` replaces the newest backup, and keeps an older one.
+  const older =
+    backup.secondNight && left.includes('gone')
+      ? await findFirstNight(night, { ...later, points: seeded.calendar.points }).catch(ignoreFinding)
+      : undefined;
+  const stored = requireAll(night, backup.found.stored, left, older?.left);
+  return { ...backup, found: { ...backup.found, stored } };
 }
 
 /** For a job that has failed on the damaged data, and so has replaced nothing. @throws DrillError a finding if its second night replaced the first */
 export async function requireFirstNightKept(night: Night): Promise<void> {
-  const { drill, seeded, backup } = night;
-  const first = copyIn(seeded.directory, 'first');
-  const { stored } = (await withoutFacts(() => findInCopy(drill, first))).found;
-  const tested = describeCopy(night, copyIn(seeded.directory), backup.secondNight?.points);
-  requireAll(night, stored, await findLeft(stored, first, tested));
+  const tested = describeCopy(night, copyIn(night.seeded.directory), night.backup.secondNight?.points);
+  const { stored, left } = await findFirstNight(night, tested);
+  requireAll(night, stored, left);
 }
 
-const requireAll = (night: Night, stored: readonly StoredTarget[], left: readonly Left[]): StoredTarget[] =>
-  stored.map((good, index) => {
+/** Returns the backup of the first night, and what a later copy has left of it. */
+async function findFirstNight(
+  { drill, seeded }: Night,
+  later: LaterCopy,
+): Promise<{ readonly stored: readonly StoredTarget[]; readonly left: readonly Left[] }> {
+  const first = copyIn(seeded.directory, 'first');
+  const { stored } = (await withoutFacts(() => findInCopy(drill, first))).found;
+  return { stored, left: await findLeft(stored, first, later) };
+}
+
+/** @param older what is left of the night before, for each target */
+function requireAll(
+  night: Night,
+  stored: readonly StoredTarget[],
+  left: readonly Left[],
+  older: readonly Left[] = [],
+): StoredTarget[] {
+  const lost = stored.find((_, index) => left[index] === 'gone' && typeof older[index] !== 'object');
+  if (lost) throw lostBy(night, found('no-earlier-backup', describe(lost)));
+  return stored.map((good, index) => {
     const one = left[index];
     if (typeof one === 'object') return one;
-    throw one === 'gone'
-      ? lostBy(night, found('no-earlier-backup', describe(good)))
-      : toError('lab', found('earlier-backup-in-pieces', describe(good)));
+    throw toError(
+      'lab',
+      found(one === 'gone' ? 'only-older-backup' : 'earlier-backup-in-pieces', describe(good)),
+    );
   });
+}
 
 export const describe = ({ target, item }: StoredTarget): { subject: string; path: string } => ({
   subject: target.name,

@@ -1,6 +1,6 @@
 // Ends a drill with a finding about one of its nights.
 import { adviceOf, type Finding } from '../../../model/finding.ts';
-import { DrillError } from '../../../support/errors.ts';
+import { DrillError, isFinding } from '../../../support/errors.ts';
 
 /** @param from the error that the finding quotes, whose output is kept */
 export const toError = (blame: 'finding' | 'lab', fault: Finding, from?: DrillError): DrillError =>
@@ -13,3 +13,8 @@ export const toError = (blame: 'finding' | 'lab', fault: Finding, from?: DrillEr
     output: from?.output,
     isOwnOutput: from?.isOwnOutput,
   });
+
+/** For `catch`. */
+export function ignoreFinding(error: unknown): undefined {
+  if (!isFinding(error)) throw error;
+}

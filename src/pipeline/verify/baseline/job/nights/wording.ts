@@ -75,6 +75,11 @@ export const found = defineFindings({
     advice:
       'Keep several backups: put the date in their names, or use `rsync --link-dest`, restic or borg. If the storage keeps versions itself, add `{ name: noticed-late, skip: <reason> }` to `disaster`',
   }),
+  'only-older-backup': ({ subject, path }: { subject: string; path: string }) => ({
+    text: `the backup job deleted the last good backup of ${subject} (${path}) after one day and kept only an older one, so damage that is noticed late loses all changes since that older backup`,
+    advice:
+      'Keep the backups of the last days too, as with `--keep-daily 7`. If you accept that loss, add `{ name: noticed-late, skip: <reason> }` to `disaster`',
+  }),
   'earlier-backup-in-pieces': ({ subject, path }: { subject: string; path: string }) => ({
     text: `the storage still has files of the last good backup of ${subject}, but swarm-drill cannot put ${path} together from them`,
     advice: 'Test that restore by hand, and add `{ name: noticed-late, skip: <reason> }` to `disaster`',

@@ -26,5 +26,6 @@ export const samples: Samples<typeof found> = {
   'failed-job-lost-backup': [dump],
   'job-needs-no-connection': [{ servers: ['db'] }],
   'no-earlier-backup': [dump],
+  'only-older-backup': [dump],
   'earlier-backup-in-pieces': [{ subject: 'uploads', path: '/uploads' }],
 };
