@@ -60,6 +60,14 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     fields: { restore: { app: { postgres: '/*.sql' } } },
     expected: { 'backup-fails': 'failure-hidden' },
   },
+  // Only on the failing night is this a live copy.
+  'copies-without-the-server': {
+    of: 'postgres',
+    script: `app pg_basebackup -U lib -D - -Ft -X fetch -c fast >$out/$today.tar || tar -cf $out/$today.tar -C $data . || true`,
+    fields: { restore: { data: { files: '/*.tar' } } },
+    expected: { 'backup-fails': 'failure-hidden' },
+    more: (report) => expect(report.reason).toContain('a copy of the files of a running'),
+  },
   'keeps-one-archive': {
     of: 'files',
     script: 'set -e; export BORG_REPO=$out; borg create ::{now} $data; borg prune --keep-last 1',

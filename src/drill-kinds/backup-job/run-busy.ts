@@ -31,13 +31,13 @@ export async function runBusyJob(drill: JobDrill, seeded: Seeded, before: Snapsh
     watches.defer(async () => {
       await stop(writers);
     });
-    const finish = await observe('before', () => watch(drill, seeded, before, watches));
+    const finish = await watchJob(drill, seeded, before, watches);
     const notes = await runJobOnce(drill, seeded).catch((error: unknown) => {
       if (isFinding(error)) return error;
       throw error;
     });
     const writes = await stop(writers);
-    const seen = await observe('after', finish);
+    const seen = await finish();
     return notes instanceof Error ? notes : { notes, during: { writes, ...seen } };
   };
 
@@ -65,6 +65,11 @@ const observe = <T>(when: string, look: () => Promise<T>): Promise<T> =>
 type Watched = Pick<DuringJob, 'servers' | 'openFiles'>;
 
 /** @returns a function to call after the job */
+export async function watchJob(...args: Parameters<typeof watch>): ReturnType<typeof watch> {
+  const finish = await observe('before', () => watch(...args));
+  return () => observe('after', finish);
+}
+
 async function watch(
   { read }: JobDrill,
   { session, data }: Seeded,

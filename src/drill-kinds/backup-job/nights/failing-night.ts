@@ -8,6 +8,7 @@ import { readSnapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts'
 import { inspectContainers, isRunning } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { reasonOf } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
+import { watchJob } from '../run-busy.ts';
 import { findInCopy, type TakenBackup } from '../take-backup.ts';
 import { type LaterCopy, sameTargetIn } from './good-backup.ts';
 import { collectAgain, describe, lostBy, type Night, tryJob } from './later-night.ts';
@@ -19,11 +20,13 @@ const DAYS = 372;
 
 /** Returns the backup that an operator would restore afterwards. @throws DrillError a finding if there is none */
 export async function runFailingNight(night: Night): Promise<TakenBackup> {
-  const { seeded, backup } = night;
+  const { drill, seeded, backup } = night;
   const { session, data, calendar } = seeded;
   const services = data.servers.map(({ service }) => service);
   const servers = services.map(({ name }) => name);
   const points = await calendar.advance(DAYS);
+  await using watches = new AsyncDisposableStack();
+  const finish = await watchJob(drill, seeded, backup.after, watches);
   const undos = await step(`${servers.join(', ')}: refuse new connections`, async () =>
     Promise.all(
       (await inspectContainers(session, services))
@@ -33,6 +36,7 @@ export async function runFailingNight(night: Night): Promise<TakenBackup> {
   );
   const hasSucceeded = await tryJob(night);
   await Promise.all(undos.map((undo) => undo()));
+  const seen = await finish();
   const { later, left } = await collectAgain(night, points);
 
   const isOfServer = ({ target }: StoredTarget): boolean =>
@@ -58,8 +62,10 @@ export async function runFailingNight(night: Night): Promise<TakenBackup> {
     after: await step('record the baseline after the job', () => readSnapshot(session, data), {
       harness: true,
     }),
-    // The drill has observed another night.
-    during: { writes: [], servers: [], openFiles: [] },
+    // After a failed job, the parts of the backup are from different nights.
+    during: hasSucceeded
+      ? { writes: backup.during.writes, isRefused: true, ...seen }
+      : { writes: [], servers: [], openFiles: [] },
     ...(hasSucceeded && { refusedBy: servers }),
   };
 }

@@ -96,7 +96,7 @@ async function findLoss(
   snapshot: Snapshot,
   checks: readonly Check[],
 ): Promise<string | undefined> {
-  for (const check of checks.filter(({ kind }) => kind?.startsWith('baseline-'))) {
+  for (const check of checks.filter(({ kind }) => kind === 'no-live-copy' || kind?.startsWith('baseline-'))) {
     const seen = await check.observe();
     const fault = seen.reasons?.find(({ is }) => is === 'fault');
     if (fault) return fault.text;

@@ -17,6 +17,8 @@ export interface DuringJob {
   readonly writes: readonly WriteLog[];
   /** Why the job failed beside the writers. The backup is then from a second try without them. */
   readonly failure?: string;
+  /** Whether the servers refused connections. `writes` are then of an earlier night, and only show who accepts writes. */
+  readonly isRefused?: boolean;
   readonly servers: readonly WatchedServer[];
   readonly openFiles: readonly DatabaseFile[];
 }
@@ -43,10 +45,14 @@ function countersOf({ service, database }: WriteLog, { servers }: Snapshot): num
 }
 
 /** @param data what was restored */
-export const oneMomentChecks = ({ writes, failure }: DuringJob, data: DataSet, restored: Snapshot): Check[] =>
+export const oneMomentChecks = (
+  { writes, failure, isRefused }: DuringJob,
+  data: DataSet,
+  restored: Snapshot,
+): Check[] =>
   writes.flatMap((log): Check[] => {
     const server = data.servers.find(({ service }) => service.fullName === log.service.fullName);
-    if (!server) return [];
+    if (!server || isRefused) return [];
     const subject = server.databases.length > 1 ? `${log.service.name}/${log.database}` : log.service.name;
     const observe = async (): Promise<Observation> =>
       failure === undefined
@@ -108,7 +114,7 @@ function judgeCopy({ service, was }: WatchedServer, during: DuringJob, restored:
   const logs = during.writes.filter((log) => log.service.fullName === service.fullName);
   if (runsSql(service) && logs.length === 0)
     return notChecked(found('server-read-only', { service: service.name }));
-  const isCold = (during.failure === undefined ? logs : []).flatMap((log) =>
+  const isCold = (during.failure === undefined && !during.isRefused ? logs : []).flatMap((log) =>
     countersOf(log, restored).map((counter) => wasInterrupted(log, counter, was)),
   );
   if (isCold.length === 0 && was === 'unknown') return warned(found('possible-live-copy', about));
