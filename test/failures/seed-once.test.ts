@@ -91,6 +91,26 @@ test('seeds once for three failures, with a database, a bind mount on another no
   expect(notes).toEqual([FROM_COPY, FROM_COPY]);
 });
 
+test('seeds once for a job with a restic repository in a bucket', async () => {
+  const repository = 's3:https://s3.example.com/shop';
+  await write('restic.env', 'RESTIC_PASSWORD=tulip-of-the-bucket\n');
+  await write(
+    'restic.sh',
+    `#!/bin/sh -e
+export RESTIC_PASSWORD=tulip-of-the-bucket AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=tulip-key
+docker exec bucket-web-1 cat /media/id
+docker exec bucket-web-1 tar -c -C /media . | restic -q -r ${repository} backup --stdin --stdin-filename media.tar
+`,
+  );
+  const web = { ...webWith(), volumes: ['media:/media'] };
+  const { output, verdicts, seeds } = await drillProject('bucket', web, {
+    backup: { run: '../restic.sh' },
+    from: { restic: repository, env: '../restic.env' },
+  });
+  expect(verdicts, output).toEqual(['recovered', 'recovered']);
+  expect([...seeds], output).toEqual([expect.any(String)]);
+});
+
 test('seeds each failure separately if the copy differs, and says why', async () => {
   const { output, verdicts, seeds, notes } = await drillProject('empties', webWith('rm -f /media/id'));
   const reason = 'seeded separately, because the copy differs from the seeded application (media: id)';

@@ -2,6 +2,7 @@
 import { runDrill } from '../../drill/run.ts';
 import type { OtherDrills } from '../../drill/runtime.ts';
 import { NOT_SHARED, SharedSeed } from '../../drill/shared-seed.ts';
+import { readStoredText } from '../../model/stored-text.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -82,5 +83,6 @@ async function run(
 /** Quotes the first attempt, so that the report of the second does not hide an intermittent fault. */
 function findReasonToSeed({ verdict, reason, failure }: Report): string | undefined {
   if (failure?.code === NOT_SHARED) return failure.reason;
-  return verdict === 'recovered' ? undefined : `it did not recover with the shared seed (${reason})`;
+  if (verdict === 'recovered') return undefined;
+  return `it did not recover with the shared seed (${readStoredText(reason).text})`;
 }
