@@ -32,6 +32,11 @@ export interface SeededApp {
   readonly started: readonly string[];
 }
 
+export interface FirstStart extends SeededApp {
+  /** How long the fixtures took to load. */
+  readonly seedSeconds: number;
+}
+
 /**
  * @param beforeFixtures is called when the application runs
  * @throws DrillError never a finding: no backup exists yet
@@ -40,7 +45,7 @@ export async function startAndSeed(
   drill: JobDrill,
   session: Session,
   beforeFixtures?: () => Promise<unknown>,
-): Promise<SeededApp> {
+): Promise<FirstStart> {
   const start = await step('start the stack', async () => {
     const externals = await deployHeld(drill, session);
     return { externals, deployedAt: monotonic(), ...(await startServices(session, () => 'unknown')) };
@@ -51,8 +56,9 @@ export async function startAndSeed(
     drill.seed && step('record the data without fixtures', readUnseeded, { harness: true }),
     beforeFixtures?.(),
   ]);
+  const began = monotonic();
   await drill.seed?.(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
-  return { ...start, unseeded, data: await listData(drill, session) };
+  return { ...start, unseeded, seedSeconds: monotonic() - began, data: await listData(drill, session) };
 }
 
 export const listData = ({ declarations }: JobDrill, session: Session): Promise<DataSet> =>

@@ -5,12 +5,12 @@ import { monotonic, seconds } from '../../../support/clock.ts';
 import { DrillError, reasonOf } from '../../../support/errors.ts';
 import { currentSignal, reportFact, step } from '../../../support/trace.ts';
 import { type Context, readCopy } from './copy.ts';
-import { type SeededApp, startAndSeed } from './first-start.ts';
+import { type FirstStart, type SeededApp, startAndSeed } from './first-start.ts';
 import { awaitHealthy, findObstacle, lookBeforeFixtures, type Origin, takeCopy } from './take-copy.ts';
 import { startFromCopy } from './use-copy.ts';
 
-/** Starting from a copy, and checking it, takes almost as long as a first start and a seed that end sooner. */
-const WORTH_A_COPY = seconds(10);
+/** A copy saves all of the fixtures' time, but only a part of the first start, because it has to start too. */
+const WORTH_A_COPY = { fixtures: seconds(10), withStart: seconds(30) };
 
 const FUNCTION = '`seed` is a function, and no copy has what it keeps in variables or does to the nodes';
 const OTHER_FIELDS = 'the failures have read different fields from the drill file';
@@ -32,7 +32,8 @@ export async function seedOnce(context: Context): Promise<SeededApp> {
   return app;
 }
 
-const isSlow = ({ deployedAt }: SeededApp): boolean => monotonic() - deployedAt >= WORTH_A_COPY;
+const isSlow = ({ seedSeconds, deployedAt }: FirstStart): boolean =>
+  seedSeconds >= WORTH_A_COPY.fixtures || monotonic() - deployedAt >= WORTH_A_COPY.withStart;
 
 /** The other failures wait until `turn` is disposed of. */
 async function seedForAll(context: Context, turn: Disposable): Promise<SeededApp> {
