@@ -62,7 +62,7 @@ export async function loadSqlite(
       .some((line) => !OF_OTHER_BUILD.test(line));
     const isRejected = exitCode === REFUSED && isOfData;
     const failed = finding(
-      `${target.path}: ${kind === 'sqlite' && isRejected ? 'SQLite reports that the database is damaged: ' : ''}${reason}`,
+      `${target.path}: ${kind === 'sqlite' && isRejected ? describeRejected(reason) : reason}`,
       {
         code: 'dump-failed',
         node: target.node.name,
@@ -87,3 +87,8 @@ export async function loadSqlite(
     ...warnOf(fullTextDiffers ? [found('dump-full-text-index-stale')] : []),
   };
 }
+
+const describeRejected = (reason: string): string =>
+  reason.endsWith('the dump has no table')
+    ? 'the database has no table, as after a copy of an open database without its -wal file'
+    : `SQLite reports that the database is damaged: ${reason}`;
