@@ -55,6 +55,7 @@ const DRILL = {
   seed: [{ in: 'web', command: 'echo order >/data/order; head -c 6M /dev/urandom >/media/video' }],
   backup: [{ in: 'backup', command: 'tar -cf /outbox/media.tar -C /media .' }, { run: '../backup.sh' }],
   from: { restic: decoy, env: '../test.env' },
+  'copied-away': 'a NAS pulls the repository',
   restore: {
     data: { files: '/var/lib/docker/volumes/shop_data/_data' },
     media: { files: '/media.tar', from: { directory: 's3:https://s3.example/shop/media' } },
