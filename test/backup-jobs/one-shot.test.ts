@@ -35,6 +35,7 @@ beforeAll(async () => {
     seed: [{ in: 'web', command: 'install -o 33 -m 600 /etc/passwd /data/order' }],
     from: { directory: 'backups' },
     'copied-away': 'only a test',
+    nights: 1,
     restore: { data: { files: '/latest' } },
   };
   // `latest` resolves only if both nodes run it.

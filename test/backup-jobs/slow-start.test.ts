@@ -20,6 +20,7 @@ async function drill(start: keyof typeof STARTS, fields: object, ...flags: strin
     backup: { in: 'web', command: 'cp -a /media /backups/monday' },
     from: { directory: 'backups' },
     'copied-away': 'only a test',
+    nights: 1,
     restore: { media: { files: '/monday' } },
     ...fields,
   });
