@@ -28,6 +28,7 @@ test('`seed` waits for a service that migrates, but not for one that is unhealth
     backup: { in: 'web', command: 'cp -a /data /backups/monday' },
     from: { directory: 'backups' },
     'copied-away': 'only a test',
+    nights: 1,
     restore: { data: { files: '/monday' } },
   });
   const { all, durationMs } = await execa(process.execPath, [MAIN, 'run'], {
@@ -60,6 +61,7 @@ test('`tests` waits for a restored service that is still starting', async () => 
     backup: { in: 'web', command: 'cp -a /data /backups/monday' },
     from: { directory: 'backups' },
     'copied-away': 'only a test',
+    nights: 1,
     restore: { data: { files: '/monday' } },
     tests: { in: 'web', command: 'test -e /ready' },
   });
