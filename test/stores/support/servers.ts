@@ -34,7 +34,7 @@ export const SERVERS: ImageRecipe = {
     after: [
       ...Object.entries(PACKAGES).map(install),
       // Both are from their own makers.
-      'npm install --silent --ignore-scripts --prefix "$1/opt/npm" mongosh@2 @cloudant/couchbackup@2',
+      'npm install --silent --ignore-scripts --prefix "$1/opt/npm" mongosh@2 @cloudant/couchbackup@^2.11',
       'rm -rf "$1"/opt/*/include "$1"/opt/*/share/doc "$1"/opt/*/share/man; find "$1/opt" -name "*.a" -delete',
     ],
   },
