@@ -77,7 +77,7 @@ export const LISTINGS: Listings = {
   export: {
     usage: '[options] <directory...>',
     description:
-      'export evidence for auditors, as a printable page or for compliance tools (OSCAL, CycloneDX); can also collect all CI runs in one directory',
+      'export the recovery plan, or evidence for auditors as a printable page or for compliance tools (OSCAL, CycloneDX); can also collect all CI runs in one directory',
   },
   swarm: {
     description: "back up a swarm's state from one of its managers to an encrypted file, or restore it",
