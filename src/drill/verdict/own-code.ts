@@ -8,11 +8,19 @@ interface Line {
   readonly line: string;
 }
 
+/** jiti names a file by its plain path, which may have spaces and parentheses. */
+const FRAME = /^\s*at (?:async )?(?:[^/]* \()?(\/[^:?]+):(\d+):\d+\)?$/;
+const PLACE = /(?:file:\/\/|(?<=[\s(]))(\/[^\s():?]+)(?:\?[^\s:]*)?:(\d+):\d+/g;
+
 /** Returns the lines of a stack that are in a file, the innermost first; none of Node.js. Vitest adds a query to the names of files. */
 export const linesIn = (stack = ''): Line[] =>
-  [...stack.matchAll(/(?:file:\/\/|(?<=[\s(]))(\/[^\s():?]+)(?:\?[^\s:]*)?:(\d+):\d+/g)].map(
-    ([, path = '', line = '']) => ({ path: decode(path), line }),
-  );
+  stack.split('\n').flatMap((text) => {
+    const frame = FRAME.exec(text);
+    return (frame ? [frame] : [...text.matchAll(PLACE)]).map(([, path = '', line = '']) => ({
+      path: decode(path),
+      line,
+    }));
+  });
 
 export const isOfLibrary = ({ path }: Line): boolean => path.includes('/node_modules/');
 
