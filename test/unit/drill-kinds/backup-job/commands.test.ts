@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { readJobDrill } from '../../../../src/drill-kinds/backup-job/read-job.ts';
 import { Commands } from '../../../../src/drill-kinds/backup-job/recovery/commands.ts';
-import type { BackupDrill } from '../../../../src/project/drill-file/definition.ts';
 import { createJobProject } from '../../../support/job-project.ts';
 
 const { write } = await createJobProject();
@@ -25,7 +24,7 @@ const { read } = await readJobDrill(await write('drills/job.drill.yml', ''), {
   restore: { files: { files: '/files.tar' }, mail: { files: '/mail.tar' } },
   expect: [],
   'leave-out': {},
-} as unknown as BackupDrill);
+});
 
 const homeOf = (service: string) =>
   read.nodes.nodes.filter(({ name }) => name === read.nodes.homes.get(service));
