@@ -41,7 +41,9 @@ test('marks each objective that was missed', () => {
   const report = buildReport(recoveredSample());
   const rowWith = (rtoSeconds: number, rpoSeconds: number) =>
     resultRowsOf(pageOf({ ...report, objectives: { rtoSeconds, rpoSeconds } }))[0];
-  expect(rowWith(10, 30)).toContain('38.5 s of 10 s missed with fixtures 20 of 520 data age 19.8 s of 30 s –');
+  expect(rowWith(10, 30)).toContain(
+    '38.5 s of 10 s missed with fixtures 20 of 520 data age 19.8 s of 30 s –',
+  );
   expect(rowWith(90, 5)).toContain('38.5 s of 90 s with fixtures 20 of 520 data age 19.8 s of 5 s missed');
 });
 

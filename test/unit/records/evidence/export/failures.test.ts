@@ -24,7 +24,11 @@ test('the auditor’s page has the table of the run’s page, from the signed st
   const view = await readRunView(directory);
   const page = renderRunPage({ ...view, run: { ...view.run, drills: [] } });
   const rows = resultRowsOf(page).map((row) => row.replace(' (fixtures)', ''));
-  expect(rows).toEqual(resultRowsOf(await readFile(join(directory, 'index.html'), 'utf8')).map((row) => row.replace(' with fixtures', '')));
+  expect(rows).toEqual(
+    resultRowsOf(await readFile(join(directory, 'index.html'), 'utf8')).map((row) =>
+      row.replace(' with fixtures', ''),
+    ),
+  );
   expect(rows[2]).toMatch(/^shop-job.power-cut Power cut of every node Unsynced writes .* was 38.5 s$/);
   expect(textOf(page).split('the drill has only one manager')).toHaveLength(2);
 });
