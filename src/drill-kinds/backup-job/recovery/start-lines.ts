@@ -1,6 +1,6 @@
 // The lines that start an application on real machines, with production's values of the variables in its compose files.
 import { dirname, isAbsolute, relative } from 'node:path';
-import { startConstraint } from '../../../lab/swarm/service/hold.ts';
+import { holdInComposeFile } from '../../../lab/swarm/service/hold.ts';
 import { DRILL_VARIABLE } from '../../../model/failure.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { commandLine } from '../../../support/program/shell.ts';
@@ -16,10 +16,7 @@ export function startLine(stack: StackFacts, held: readonly string[] = []): stri
   if (stack.project) return composeUp(stack, []);
   const services = stack.services
     .filter(({ fullName }) => held.includes(fullName))
-    .map(({ name, fullName }) => [
-      name,
-      { deploy: { placement: { constraints: [startConstraint(fullName)] } } },
-    ]);
+    .map(({ name, fullName }) => [name, holdInComposeFile(fullName)]);
   const overlay = services.length > 0 && { version: stack.version, services: Object.fromEntries(services) };
   const files = [...stack.files, ...(overlay ? ['-'] : [])].flatMap((file) => ['--compose-file', file]);
   return inFolder(

@@ -8,6 +8,11 @@ import { editService } from './edit-service.ts';
 export const startLabel = (service: string): string => `drill.start.${service}`;
 export const startConstraint = (service: string): string => `node.labels.${startLabel(service)} == yes`;
 
+/** Returns what holds a service back in a further compose file. */
+export const holdInComposeFile = (service: string): object => ({
+  deploy: { placement: { constraints: [startConstraint(service)] } },
+});
+
 /** Returns the service with or without the constraint that holds it back. */
 export function withHold(spec: ServiceSpec, isHeld: boolean): ServiceSpec {
   const own = startConstraint(spec.Name);

@@ -2,7 +2,7 @@
 import type { ServiceSpec } from '../../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
-import { holdService, startConstraint, startLabel } from '../../../lab/swarm/service/hold.ts';
+import { holdInComposeFile, holdService, startLabel } from '../../../lab/swarm/service/hold.ts';
 import { constrainServices, holdServices, releaseOn } from '../../../pipeline/deploy/deploy.ts';
 import { createExternals } from '../../../pipeline/deploy/externals.ts';
 import { homeOf, servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
@@ -70,7 +70,7 @@ function heldBack(stack: StackFacts, { addedVolumes }: Session): object {
   const { services, volumes } = overlayOf(stack, addedVolumes);
   const held = stack.services.map(({ name, fullName }) => [
     name,
-    { ...services[name], deploy: { placement: { constraints: [startConstraint(fullName)] } } },
+    { ...services[name], ...holdInComposeFile(fullName) },
   ]);
   return { version: stack.version, services: Object.fromEntries(held), volumes };
 }
