@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import markdownIt from 'markdown-it';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { JournalEvent } from '../../src/drill/events.ts';
 import { writeExample } from '../../src/operations/init/example/write-example.ts';
@@ -166,6 +166,50 @@ test('the estimate adds the time of the affected targets, and the loss is the lo
   expect(plan).toContain('DRILL=shop ');
   expect(plan).toContain('backup.env');
   expect(plan).not.toContain(PASSWORD);
+});
+
+describe('the estimate for 3 GB of uploads', () => {
+  const stored = ofStored(START, { db: 4, uploads: 24 });
+  const [artifact] = stored.artifacts as [Report['artifacts'][0]];
+  const [check] = stored.checks as [Report['checks'][0]];
+  const large = { ...stored, artifacts: [{ ...artifact, bytes: 3e9 }] };
+  const WITH_WORKER = 'nodes: { managers: 1, workers: 1 }\ndisaster: [total-loss, volume-removed]';
+  const SENT = 'about 70 s (estimate: 40.0 s with fixtures + 30.0 s to send 3.0 GB at 100 MB/s)';
+  const RESTORED = 'about 48 s (estimate: 40.0 s with fixtures + 8.0 s for the real data)';
+
+  const planOf = async (report: Report, lines: string, files = {}) =>
+    (
+      await project({ runs: { [START]: [...JOBS, report] }, lines, files: { ...WITH_STORED, ...files } })
+    ).plan();
+  const totalLoss = async (...setting: Parameters<typeof planOf>) =>
+    row(await planOf(...setting), 'All nodes are lost')[0];
+
+  test('has the time to send them to a worker, unless the failure spares them', async () => {
+    const plan = await planOf(large, WITH_WORKER);
+    expect(row(plan, 'All nodes are lost')[0]).toBe(SENT);
+    expect(row(plan, 'The data of db is gone')[0]).toContain('5.0 s for the real data');
+  });
+
+  test('has no transfer on one node, or for data on the manager', async () => {
+    expect(await totalLoss(large, '')).toBe(RESTORED);
+    const stack = await readFile(join(EXAMPLE, '../../example/stack.yml'), 'utf8');
+    const onManager = {
+      'example/stack.yml': stack.replace('node.labels.data == true', 'node.role == manager'),
+    };
+    expect(await totalLoss(large, WITH_WORKER, onManager)).toBe(RESTORED);
+  });
+
+  test("has the project's bandwidth, or the time of the restore if that is longer", async () => {
+    expect(await totalLoss(large, `${WITH_WORKER}\nplan: { bandwidth: 12.5 MB/s }`)).toContain(
+      'to send 3.0 GB at 12.5 MB/s',
+    );
+    expect(await totalLoss(large, `${WITH_WORKER}\nplan: { bandwidth: 1GB/s }`)).toBe(RESTORED);
+  });
+
+  test('counts the files of a compressed archive unpacked', async () => {
+    const data = { name: 'uploads', unit: 'files', restored: 9, bytes: 3e9 };
+    expect(await totalLoss({ ...stored, checks: [{ ...check, data }] }, WITH_WORKER)).toBe(SENT);
+  });
 });
 
 test('a single backup gives no gap, only a lower bound', async () => {

@@ -15,6 +15,7 @@ import { findProject, type Project, type StoredDrill } from './project.ts';
 import { HISTORY_DAYS } from './real-backup.ts';
 import { readReportsSince, readResults, type Result, standingOf } from './results.ts';
 import { listSections, type Section } from './sections.ts';
+import { bandwidthOf } from './transfer.ts';
 
 export interface RecoveryPlan {
   readonly name: string;
@@ -56,6 +57,7 @@ export async function buildPlan(drills: readonly Drill[], options: PlanOptions):
   const sections = listSections(project, results, {
     proven: ofStored?.proven,
     recent: recent.length > 0 ? recent : [ofStored?.last ?? []].flat(),
+    bandwidth: bandwidthOf([...failures.map(({ job }) => job.read), ...(stored ? [stored.read] : [])]),
   });
   const variables = sections.flatMap(({ procedure }) => Object.entries(procedure?.variables ?? {}));
   return {

@@ -14,7 +14,7 @@ const readTemplate = (name: string): string =>
 const viewOf = ({ alerts, sections, madeAt, ...plan }: RecoveryPlan) => ({
   ...plan,
   date: formatLongDate(madeAt),
-  legend: `Times count from the first command, in a lab on one machine that has all images. Add the time to notice the failure, to get machines, and to send the data to another node. Fixtures are test data. After a restore, the data loss is the longest gap between two backups that the drills of ${HISTORY_DAYS} days saw.`,
+  legend: `Times count from the first command, in a lab on one machine that has all images. Add the time to notice the failure and to get machines. Fixtures are test data. After a restore, the data loss is the longest gap between two backups that the drills of ${HISTORY_DAYS} days saw.`,
   shell:
     "Type all commands in one shell, in the project's directory. First set those variables that your section uses:",
   alerts: alerts.map((text) => ({ text })),

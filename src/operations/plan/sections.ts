@@ -14,10 +14,12 @@ import {
 import { FAILURE_NAMES } from '../../project/drill-file/failure-fields.ts';
 import { namedIn } from '../../pipeline/restore/swarm/file.ts';
 import { formatAge } from '../../support/clock.ts';
+import { formatSize } from '../../support/size.ts';
 import type { FailureDrill, Project } from './project.ts';
-import { type IsAffected, isSameTarget, longestGap, restoreSeconds } from './real-backup.ts';
+import { type IsAffected, isSameTarget, longestGap, restoreSeconds, targetOf } from './real-backup.ts';
 import { type Result, type Standing, standingOf, untested } from './results.ts';
 import { type Symptom, symptomOf } from './symptoms.ts';
+import { bytesToSend } from './transfer.ts';
 
 export interface Section extends Symptom {
   readonly standing: Standing;
@@ -37,6 +39,8 @@ export interface RealBackup {
   readonly proven: Report | undefined;
   /** The recent ones, newest first. */
   readonly recent: readonly Report[];
+  /** Between the nodes of production, in bytes a second. */
+  readonly bandwidth: number;
 }
 
 export function listSections(
@@ -94,7 +98,7 @@ function toSection(
   const symptom = symptomOf(drill.failure, drill.job.read);
   const report = proven ?? last;
   const found = report && findProcedure(report);
-  const restored = (proven?.artifacts ?? []).map(({ name }) => name.split(': ')[0] ?? '');
+  const restored = (proven?.artifacts ?? []).map(targetOf);
   const isWhole = drill.failure.name !== 'own' && !isPartialLoss(drill.failure);
   const isAffected: IsAffected | undefined =
     isWhole || restored.length > 0
@@ -118,24 +122,45 @@ function toSection(
     ...symptom,
     standing: standingOf(status),
     proven: status.lastRecovered?.at.slice(0, 10) ?? 'never',
-    ...describeTime(proven, isAffected && real.proven && restoreSeconds(real.proven, isAffected)),
+    ...describeTime(proven, isAffected && timeRealData(real, drill, isAffected)),
     loss: isAffected ? (symptom.loss ?? describeGap(real, isAffected)) : describeLostWrites(proven),
     warnings: warnings.filter((one) => typeof one === 'string'),
     procedure: found && hasState ? fromSwarmState(found) : found,
   };
 }
 
-/** @param ofBackup the seconds that the restore of the real data adds */
+/** The time that the real data adds to a recovery. */
+interface AddedTime {
+  readonly seconds: number;
+  /** Follows the time in a sentence. */
+  readonly purpose: string;
+}
+
+/** A restore sends the data while it reads the backup, so the slower of the two counts. */
+function timeRealData(
+  { proven, bandwidth }: RealBackup,
+  { job }: FailureDrill,
+  isAffected: IsAffected,
+): AddedTime | undefined {
+  const restoring = proven && restoreSeconds(proven, isAffected);
+  if (!proven || restoring === undefined) return undefined;
+  const bytes = bytesToSend(proven, job.read, isAffected);
+  const sending = bytes / bandwidth;
+  return sending > restoring
+    ? { seconds: sending, purpose: `to send ${formatSize(bytes)} at ${bandwidth / 1e6} MB/s` }
+    : { seconds: restoring, purpose: 'for the real data' };
+}
+
 function describeTime(
   report: Report | undefined,
-  ofBackup: number | undefined,
+  added: AddedTime | undefined,
 ): Pick<Section, 'time' | 'timeBasis'> {
   const seconds = report?.actual.rtaSeconds ?? null;
   if (seconds === null) return { time: NOT_MEASURED, timeBasis: '' };
-  if (ofBackup === undefined) return { time: formatTime(seconds), timeBasis: 'with fixtures' };
+  if (!added) return { time: formatTime(seconds), timeBasis: 'with fixtures' };
   return {
-    time: `about ${formatObjective(Math.ceil(seconds + ofBackup))}`,
-    timeBasis: `estimate: ${formatTime(seconds)} with fixtures + ${formatTime(ofBackup)} for the real data`,
+    time: `about ${formatObjective(Math.ceil(seconds + added.seconds))}`,
+    timeBasis: `estimate: ${formatTime(seconds)} with fixtures + ${formatTime(added.seconds)} ${added.purpose}`,
   };
 }
 

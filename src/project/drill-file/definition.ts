@@ -31,6 +31,21 @@ const Part = z
   })
   .describe('restores only so much each time, like 20GB or 5%, and all files in turn');
 
+/** In bytes a second. It has only the unit that `dd` prints, with a capital B: `100Mb/s` is an eighth of `100MB/s`. */
+const Bandwidth = z
+  .union([text, z.number()])
+  .transform((value, context): number => {
+    const [, size = ''] = /^(.*[kMG]B)\/s$/.exec(String(value)) ?? [];
+    const bytes = parseSize(size);
+    if (bytes !== undefined && bytes > 0) return bytes;
+    context.addIssue({
+      code: 'custom',
+      message: 'expected bytes a second, like 100MB/s or 1.2GB/s (divide bits a second by 8)',
+    });
+    return z.NEVER;
+  })
+  .describe('how fast ssh sends data from a manager to another node; default 100MB/s');
+
 const NamedCopy = z.union([
   text
     .refine(
@@ -325,9 +340,10 @@ const Fields = z.strictObject({
     .strictObject({
       contacts: texts.optional().describe('whom to call, one line for each'),
       keys: texts.optional().describe('where the keys and passwords are kept; never their values'),
+      bandwidth: Bandwidth.optional(),
     })
     .optional()
-    .describe('text for the recovery plan of `export --format plan`'),
+    .describe('for the recovery plan of `export --format plan`'),
   tags: z.array(z.enum(['smoke', 'nightly', 'weekly'])).optional(),
 });
 export const BackupDrill = Fields.superRefine(

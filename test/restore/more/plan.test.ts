@@ -1,5 +1,5 @@
 // The drills of a stack on three managers and a worker give a recovery plan. Its commands are typed, as printed, on real machines.
-// `GIB=2` fills the backup with that much data, and compares the plan's estimate with the measured recovery.
+// `GIB` is the size of the backup. `LINK` limits the manager's network to so many MB/s, and tells the plan; `LINK=0` does neither.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { monotonic } from '../../../src/support/clock.ts';
 import { needs } from '../../support/needs.ts';
@@ -16,7 +16,8 @@ import {
   writeShop,
 } from '../support/shop.ts';
 
-const GIB = Number(process.env['GIB'] ?? 0);
+const GIB = Number(process.env['GIB'] ?? 0.25);
+const LINK = Number(process.env['LINK'] ?? 10);
 
 /** This kernel may have no IPVS. */
 const deploy = { endpoint_mode: 'dnsrr', placement: { constraints: ['node.labels.data == yes'] } };
@@ -72,7 +73,11 @@ const DRILLS = {
     from: { directory: '/mnt/out' },
     restore: { db: { postgres: '/shop-*.sql' }, uploads: { files: '/uploads-*.tar' }, ...seen },
     disaster: ['total-loss', 'data-node-lost', 'quorum-lost', 'volume-removed'],
-    plan: { contacts: 'on call: the number in the handbook', keys: 'in the safe' },
+    plan: {
+      contacts: 'on call: the number in the handbook',
+      keys: 'in the safe',
+      ...(LINK > 0 && { bandwidth: `${LINK}MB/s` }),
+    },
   },
 };
 
@@ -110,14 +115,14 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
 
   beforeAll(async () => {
     hoster = await Hoster.open();
-    await writeShop(hoster, GIB ? Math.round((GIB * 2 ** 30) / PICTURES) : undefined);
+    await writeShop(hoster, Math.round((GIB * 2 ** 30) / PICTURES));
     await hoster.write({
       'shop/stack.yml': STACK,
       'shop/db_password': DB_PASSWORD,
       'out/.keep': '',
       ...DRILLS,
     });
-    plan = await drillAndPlan(hoster, ...(GIB ? ['--jobs', '1'] : []));
+    plan = await drillAndPlan(hoster, '--jobs', '1');
   });
   afterAll(() => hoster[Symbol.asyncDispose]());
 
@@ -128,18 +133,19 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
     expect(plan).not.toMatch(/\d+\.\d+\.\d+\.\d+|manager-\d|worker-\d|\b[a-z0-9]{25}\b/);
   });
 
-  test('total loss', async () => {
+  test('total loss, within a quarter of the estimate', async () => {
     await rent('m1');
+    if (LINK > 0)
+      await machine('m1').root.ok(`tc qdisc add dev eth0 root tbf rate ${LINK}mbps burst 256k latency 50ms`);
     await rent('m2', 'm3', 'w1');
     const start = monotonic();
     await follow('All nodes are lost', { MANAGER_1: 'ann@m2', MANAGER_2: 'ann@m3', ...onWorker('w1') });
     const measured = monotonic() - start;
     await expectTheShop('w1', 'm1 m2 m3 w1');
-    if (!GIB) return;
-    const [, minutes = 0, seconds] =
-      /All nodes are lost \|.*?\| about (?:(\d+) min )?([\d.]+) s/.exec(plan) ?? [];
+    const [, cell = ''] = /All nodes are lost \|.*?\| about (.*?) \|/.exec(plan) ?? [];
+    const [, minutes = 0, seconds = 0] = /^(?:(\d+) min )?(?:([\d.]+) s)?/.exec(cell) ?? [];
     const estimate = Number(minutes) * 60 + Number(seconds);
-    console.error(`estimate ${estimate} s, measured ${measured.toFixed(1)} s`);
+    console.error(`the plan says ${cell}; measured ${measured.toFixed(1)} s`);
     expect(Math.abs(estimate - measured) / measured).toBeLessThan(0.25);
   });
 

@@ -83,3 +83,12 @@ test('a wrong field is named with its line', () => {
   );
   expect(() => read('stack: { shop: shop.yml }\nrpo: soon\n')).toThrow(/line 2, column 6: rpo: .*26h/);
 });
+
+test('a bandwidth is in bytes a second, and one that may be in bits is refused', () => {
+  const plan = (bandwidth: string) =>
+    read(`stack: { shop: shop.yml }\nplan:\n  bandwidth: ${bandwidth}\n`).plan;
+  expect(plan('9.4 MB/s')).toEqual({ bandwidth: 9.4e6 });
+  expect(plan('1GB/s')).toEqual({ bandwidth: 1e9 });
+  for (const wrong of ['100Mb/s', '100mb/s', '1Gbit/s', '100', '100MB', '0MB/s', '9,4 MB/s'])
+    expect(() => plan(wrong), wrong).toThrow(/line 3.*plan\.bandwidth: expected bytes a second/);
+});
