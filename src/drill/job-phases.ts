@@ -31,6 +31,7 @@ export async function runJobPhases(run: RunContext<JobPlan>, parts: Parts): Prom
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   journal.write({ event: 'coverage', rows: coverage(results) });
   await Promise.all([recordTopology(run, swarm, 'after'), noteServiceLogs(swarm)]);
+  if (!results.some(({ result }) => result === 'fail')) run.options.sharedSeed?.requireNoEarlierFault();
 }
 
 async function runUntilDisaster(run: RunContext<JobPlan>) {

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DrillError } from '../support/errors.ts';
 import { takeLock } from '../support/lock.mjs';
 import { currentSignal, step } from '../support/trace.ts';
 import { writeAtomically } from '../support/write-file.ts';
@@ -13,7 +14,14 @@ export interface SeedFolder {
   /** For `secretDigest`, so that the drills can compare the accounts of their databases. */
   readonly key: string;
   /** Why this drill has to seed, even if there is a copy. */
-  readonly reasonToSeed?: string | undefined;
+  readonly reasonToSeed?: ReasonToSeed | undefined;
+}
+
+/** Why the first attempt of a drill is followed by one with its own seed. */
+export interface ReasonToSeed {
+  readonly text: string;
+  /** Whether that attempt found a fault which the backup job did not report itself. */
+  readonly isSilentFault: boolean;
 }
 
 /** Without a reason, seeding was too quick for a copy. */
@@ -37,13 +45,23 @@ export class SharedSeed {
   /** Undefined until the first drill has seeded. */
   get decision(): Decision | undefined {
     const { path, reasonToSeed } = this.#folder;
-    if (reasonToSeed !== undefined) return { isShared: false, reason: reasonToSeed };
+    if (reasonToSeed !== undefined) return { isShared: false, reason: reasonToSeed.text };
     const file = join(path, 'decision.json');
     return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Decision) : undefined;
   }
 
   decide(decision: Decision): Promise<void> {
     return writeAtomically(join(this.#folder.path, 'decision.json'), JSON.stringify(decision));
+  }
+
+  /** @throws DrillError that makes the drill inconclusive if its first attempt found a fault: the copy may not have been the cause */
+  requireNoEarlierFault(): void {
+    const { reasonToSeed } = this.#folder;
+    if (!reasonToSeed?.isSilentFault) return;
+    throw new DrillError(`its checks pass with its own seed, but ${reasonToSeed.text}`, {
+      code: 'attempts-differ',
+      hint: 'The fault is intermittent, or the backup depends on what a service has in memory and loses at a restart. Look for both in the backup job. A failure that runs alone has its own seed.',
+    });
   }
 
   /** Waits while another drill seeds. If there is still no decision then, the caller seeds, and the others wait until it disposes of the result. */

@@ -132,6 +132,28 @@ test('repeats a failure with its own seed if the copy lacks what was in memory',
   expect(notes).toEqual([expect.stringContaining('seeded separately, because it did not recover')]);
 });
 
+test('a fault that does not recur with an own seed is inconclusive, and one that does is red', async () => {
+  const seed = [...FIELDS.seed, { in: 'web', command: 'touch /dev/shm/session' }];
+  const disaster = ['total-loss', 'volume-removed'];
+  const lacksId = SAVE.replace('tar ', 'tar --exclude=id ');
+  const once = await drillProject('once', webWith(), {
+    seed,
+    disaster,
+    backup: { in: 'web', command: `if test -e /dev/shm/session; then ${SAVE}; else ${lacksId}; fi` },
+  });
+  expect(once.verdicts.sort(), once.output).toEqual(['inconclusive', 'recovered']);
+  expect(once.output).toMatch(
+    /its checks pass with its own seed, but it did not recover with the shared seed \(.*\bid\b/,
+  );
+  const always = await drillProject('always', webWith(), {
+    seed,
+    disaster,
+    backup: { in: 'web', command: lacksId },
+  });
+  expect(always.verdicts, always.output).toEqual(['not-recovered', 'not-recovered']);
+  expect(always.output).not.toContain('its checks pass');
+});
+
 test('makes no copy if the seed writes to the backup storage', async () => {
   const { output, verdicts, seeds } = await drillProject('stores', webWith(), {
     seed: [...FIELDS.seed, { in: 'web', command: 'touch /backups/initialised' }],

@@ -1,7 +1,7 @@
 // The process of one drill, started by drill-process.ts. It runs the drill that the first message names, and exits.
 import { runDrill } from '../../drill/run.ts';
 import type { OtherDrills } from '../../drill/runtime.ts';
-import { NOT_SHARED, SharedSeed } from '../../drill/shared-seed.ts';
+import { NOT_SHARED, type ReasonToSeed, SharedSeed } from '../../drill/shared-seed.ts';
 import { readStoredText } from '../../model/stored-text.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
@@ -81,8 +81,11 @@ async function run(
 }
 
 /** Quotes the first attempt, so that the report of the second does not hide an intermittent fault. */
-function findReasonToSeed({ verdict, reason, failure }: Report): string | undefined {
-  if (failure?.code === NOT_SHARED) return failure.reason;
+function findReasonToSeed({ verdict, reason, failure }: Report): ReasonToSeed | undefined {
+  if (failure?.code === NOT_SHARED) return { text: failure.reason, isSilentFault: false };
   if (verdict === 'recovered') return undefined;
-  return `it did not recover with the shared seed (${readStoredText(reason).text})`;
+  return {
+    text: `it did not recover with the shared seed (${readStoredText(reason).text})`,
+    isSilentFault: verdict === 'not-recovered' && failure?.code !== 'backup-job-failed',
+  };
 }

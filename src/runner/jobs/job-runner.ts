@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { SlowAttempt } from '../../drill/events.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
 import type { Drill } from '../../drill/plan.ts';
-import { type SeedFolder, SharedSeed } from '../../drill/shared-seed.ts';
+import { type ReasonToSeed, type SeedFolder, SharedSeed } from '../../drill/shared-seed.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { connect, reasonGone } from '../../lab/engine/connect.ts';
 import { reasonOf } from '../../support/errors.ts';
@@ -58,7 +58,7 @@ export class JobRunner {
   /** The drills that missed their RTO beside others. */
   readonly #slow: (Running & { readonly attempt: SlowAttempt })[] = [];
   /** Why a drill is repeated with its own seed. */
-  readonly #reasonsToSeed = new Map<Drill, string>();
+  readonly #reasonsToSeed = new Map<Drill, ReasonToSeed>();
   /** The drill files of which the terminal has said that they share no seed. */
   readonly #unshared = new Set<string>();
   #isStopping = false;
@@ -131,10 +131,10 @@ export class JobRunner {
   }
 
   /** A copy lacks what the fixtures have left in the memory of a service, so it must not be why a drill fails. */
-  #repeatWithOwnSeed(drill: Drill, reason: string): void {
+  #repeatWithOwnSeed(drill: Drill, reason: ReasonToSeed): void {
     const { run, print, onRepeat } = this.#options;
     onRepeat?.(drill);
-    print(`${drill.name}: runs again with its own seed, because ${reason}`);
+    print(`${drill.name}: runs again with its own seed, because ${reason.text}`);
     rmSync(join(run.directory, drill.name), { recursive: true });
     this.#reasonsToSeed.set(drill, reason);
     this.#waiting = [drill, ...this.#waiting];

@@ -1,7 +1,7 @@
 // The messages between the parent process and a drill's process.
 import type { SlowAttempt } from '../../drill/events.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
-import type { SeedFolder } from '../../drill/shared-seed.ts';
+import type { ReasonToSeed, SeedFolder } from '../../drill/shared-seed.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import type { Verdict } from '../../drill/verdict/verdict.ts';
 import type { LabFacts } from '../../lab/lab.ts';
@@ -48,7 +48,7 @@ export type DrillEnd =
       /** Set if its only failure is a missed RTO while other drills were running. */
       readonly slow?: SlowAttempt | undefined;
       /** Set if it has shared the seeded application, and has not recovered. */
-      readonly reasonToSeed?: string | undefined;
+      readonly reasonToSeed?: ReasonToSeed | undefined;
     }
   /** The process ended before it wrote a report. */
   | ({ readonly kind: 'died' } & Cause);
