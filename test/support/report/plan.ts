@@ -10,8 +10,8 @@ const section = (title: string, standing: Section['standing']): Section => ({
   sign: '`docker node ls` says that the swarm has no leader.',
   standing,
   proven: '2026-12-20',
-  time: 'about 48 s',
-  timeBasis: 'estimate: 40.0 s with fixtures + 8.0 s for the real data',
+  time: 'about 70 s',
+  timeBasis: 'estimate: 40.0 s with fixtures + 30.0 s to send 3.0 GB at 100 MB/s',
   loss: 'up to 30 h',
   warnings: [],
   procedure: {

@@ -211,7 +211,7 @@ export class Node extends AnyNode {
   }
 
   /** The same to its end; returns its standard output. @throws DrillError `command-failed` */
-  async execInHelper(options: HelperOptions): Promise<string> {
+  async execInHelper(options: HelperOptions & { readonly input?: string }): Promise<string> {
     return completedOutput(await this.startHelper(options), { argv: options.argv, where: this.name });
   }
 }
