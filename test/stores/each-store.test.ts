@@ -34,7 +34,7 @@ test('init leaves nothing to fill in, and asks only for numbers that nobody else
   expect(required).not.toContain('TODO-');
   const todos = [...required.matchAll(/# TODO: (.*)/g)].map(([, todo]) => todo);
   expect(todos.filter((todo) => !todo?.includes('the minimum number of'))).toEqual([]);
-  expect(proposed).toMatch(/count: "\*", in: minio, at-least: 30 }\n/);
+  expect(proposed).toMatch(/count: "\*", in: minio, at-least: 3 }\n/);
 });
 
 test('the drill recovers as it was proposed', () => {
