@@ -196,7 +196,7 @@ test('shows no secret in arguments, environments, journal, logs, report, evidenc
   for (const field of ['Labels', 'Args', 'Healthcheck', 'Mounts', 'LogDriver'])
     expectChanged(field, /^was .*….*, is .*… \(changed\)/);
   expectChanged('Env', /^the value of "\w+" has changed/);
-  expect(byHand.differences.join('\n')).toMatch(/row of accounts: 1: was "[0-9a-f]{32}", is /);
+  expect(byHand.differences.join('\n')).toContain('changed 1 of 100 rows of table accounts');
   for (const name of ['restic-password', 'borg-passphrase'])
     expect([...secrets.keys()].join('\n')).toContain(name);
 
