@@ -11,9 +11,6 @@ export type IsAffected = (target: string) => boolean;
 export const isSameTarget = (one: string, other: string): boolean =>
   one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
 
-/** An artifact is named after its target and its path in the backup. */
-export const targetOf = ({ name }: Report['artifacts'][number]): string => name.split(': ')[0] ?? '';
-
 const withParts = (step: Step): Step[] => [step, ...step.parts.flatMap(withParts)];
 
 /**

@@ -3,6 +3,7 @@ import { CASES } from '../../drill-kinds/backup-job/applicable.ts';
 import { hasCases } from '../../drill-kinds/backup-job/select-failures.ts';
 import { isPartialLoss } from '../../pipeline/report/job-failure.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
+import { targetOf } from '../../pipeline/report/view/drill/data-view.ts';
 import { findProcedure, type Procedure } from '../../pipeline/report/view/drill/procedure-view.ts';
 import {
   capitalize,
@@ -16,7 +17,7 @@ import { namedIn } from '../../pipeline/restore/swarm/file.ts';
 import { formatAge } from '../../support/clock.ts';
 import { formatSize } from '../../support/size.ts';
 import type { FailureDrill, Project } from './project.ts';
-import { type IsAffected, isSameTarget, longestGap, restoreSeconds, targetOf } from './real-backup.ts';
+import { type IsAffected, isSameTarget, longestGap, restoreSeconds } from './real-backup.ts';
 import { type Result, type Standing, standingOf, untested } from './results.ts';
 import { type Symptom, symptomOf } from './symptoms.ts';
 import { bytesToSend } from './transfer.ts';

@@ -1,7 +1,8 @@
 // What a restore sends to other nodes over ssh. A drill has all nodes on one machine, so its times lack this transfer.
 import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
-import { type IsAffected, isSameTarget, targetOf } from './real-backup.ts';
+import { targetOf } from '../../pipeline/report/view/drill/data-view.ts';
+import { type IsAffected, isSameTarget } from './real-backup.ts';
 
 /** In bytes a second: gigabit Ethernet, less the overhead of TCP and ssh, rounded down. */
 const DEFAULT_BANDWIDTH = 100e6;

@@ -45,6 +45,9 @@ const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> 
 
 const UNCOUNTED = 'read from the backup, contents not counted';
 
+/** An artifact is named after its target and its path in the backup. */
+export const targetOf = ({ name }: Report['artifacts'][number]): string => name.split(': ')[0] ?? '';
+
 /** Failed rows first. What was read and not counted has only its size. */
 export function listData(report: Report): DataRow[] {
   const { checks, stored, artifacts } = report;
@@ -58,7 +61,7 @@ export function listData(report: Report): DataRow[] {
         .map((check) => rowOf(check, check.data, report)),
   );
   const uncounted = (stored ? artifacts : []).flatMap((artifact): DataRow[] => {
-    const [name = ''] = artifact.name.split(': ');
+    const name = targetOf(artifact);
     return counted.some((row) => row.name === name)
       ? []
       : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: UNCOUNTED }];
