@@ -11,7 +11,7 @@ import { findStartFolder, foldersUpTo } from '../../pipeline/scripts/start-folde
 import type { Choice, Choices, Question } from './choices.ts';
 import { chooseCommands, type Chosen } from './page-entries.ts';
 import { isBackup, readScript, type ScriptFacts } from './read-script.ts';
-import { listCalls, OWN_FOLDER, OWN_SCRIPT } from '../../pipeline/scripts/calls.ts';
+import { listCalls, OWN_FOLDER, OWN_SCRIPT } from '../../support/shell/calls.ts';
 import { withCalledScripts } from '../../pipeline/restore/runbook/called-scripts.ts';
 import { dockerCallsIn } from '../../pipeline/scripts/docker-call.ts';
 

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { isCalledZip, isTar, plainNameOf } from '../../support/file-extensions.ts';
 import { isWithin } from '../../project/mounts/project.ts';
-import { type Call, listCalls, optionOf, OWN_FOLDER } from '../../pipeline/scripts/calls.ts';
+import { type Call, listCalls, optionOf, OWN_FOLDER } from '../../support/shell/calls.ts';
 import {
   composeFilesOf,
   deploysStack,

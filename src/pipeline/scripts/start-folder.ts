@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { USUAL } from '../../project/compose/project/project-files.ts';
 import { isWithin } from '../../project/mounts/project.ts';
-import { listCalls } from './calls.ts';
+import { listCalls } from '../../support/shell/calls.ts';
 import { dockerCallsIn } from './docker-call.ts';
 
 /** It has a slash or an extension, and is no option, variable or absolute path. */

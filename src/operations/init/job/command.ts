@@ -1,6 +1,6 @@
 // One command of a backup job, and what it does to data.
 import type { StackFacts } from '../../../project/compose/facts.ts';
-import type { Call } from '../../../pipeline/scripts/calls.ts';
+import type { Call } from '../../../support/shell/calls.ts';
 import type { Location } from './locations.ts';
 import type { View } from './view.ts';
 

@@ -7,7 +7,7 @@ import { allNamed } from '../../../project/compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
-import { type Call, listCalls } from '../../../pipeline/scripts/calls.ts';
+import { type Call, listCalls } from '../../../support/shell/calls.ts';
 import { findStartFolder, foldersUpTo } from '../../../pipeline/scripts/start-folder.ts';
 import { findPackages } from '../fetched.ts';
 import { findRunbook } from '../find-runbook.ts';

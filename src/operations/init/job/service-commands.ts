@@ -6,7 +6,7 @@ import { readTextSync } from '../../../support/read-text.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { backupReason } from '../../../project/compose/roles.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import { type Call, listCalls, SOURCES } from '../../../pipeline/scripts/calls.ts';
+import { type Call, listCalls, SOURCES } from '../../../support/shell/calls.ts';
 import { interpreterOf } from '../../../pipeline/scripts/interpreter.ts';
 
 /** Returns the bind mounts and configs of a service, with their paths on this machine, the innermost first. */

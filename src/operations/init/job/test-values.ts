@@ -8,7 +8,7 @@ import {
   passwordFileIn,
   type RepositoryTool,
 } from '../../../pipeline/backup/storage/password.ts';
-import { type Call, optionOf } from '../../../pipeline/scripts/calls.ts';
+import { type Call, optionOf } from '../../../support/shell/calls.ts';
 import type { Entry } from '../drill-text.ts';
 import type { JobStep } from './find-job.ts';
 

@@ -5,7 +5,7 @@ import { familyOf } from '../../../databases/recognise.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { primariesOf } from '../../../pipeline/locate/search/dump-jobs.ts';
-import { type Call, listCalls, optionOf } from '../../../pipeline/scripts/calls.ts';
+import { type Call, listCalls, optionOf } from '../../../support/shell/calls.ts';
 import { dockerCallOf } from '../../../pipeline/scripts/docker-call.ts';
 import { type JobCommand, operandsOf, type Transfer } from './command.ts';
 import { COPIES, readCopy } from './copies.ts';

@@ -1,7 +1,7 @@
 // Finds the arguments that a runbook script expects from the person who starts it.
 import type { SyntaxNode } from 'unbash';
 import { contains, enclosing, type Located, nameOf, ShellScript } from '../../../support/shell/script.ts';
-import { isPython } from '../../scripts/calls.ts';
+import { isPython } from '../../../support/shell/calls.ts';
 import type { Runbook } from './read-runbook.ts';
 import { RESTORES, type Wanted } from './typed.ts';
 

@@ -1,7 +1,7 @@
 // A runbook may leave its work to other scripts of the project. `init` and the drill both read those too.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { listCalls } from '../../scripts/calls.ts';
+import { listCalls } from '../../../support/shell/calls.ts';
 
 /**
  * Returns the script with the text of each file of the project that it sources or calls.

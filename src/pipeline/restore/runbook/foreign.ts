@@ -7,7 +7,7 @@ import { isWithin } from '../../../project/mounts/project.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { readBroughtAlong } from '../../scripts/brought-along.ts';
-import { type Call, listCalls, optionOf } from '../../scripts/calls.ts';
+import { type Call, listCalls, optionOf } from '../../../support/shell/calls.ts';
 import {
   composeFilesOf,
   deploysStack,

@@ -1,5 +1,5 @@
 // Finds out from its calls of Docker whether a runbook needs running services, and whether it leaves them running.
-import { isPython, listCalls } from '../../scripts/calls.ts';
+import { isPython, listCalls } from '../../../support/shell/calls.ts';
 import { deploysStack, type DockerCall, dockerCallsIn } from '../../scripts/docker-call.ts';
 import type { Runbook } from './read-runbook.ts';
 

@@ -1,8 +1,8 @@
-// Lists the programs that a runbook calls, with the values that the script itself gives its variables: `BACKUPS=${BACKUPS:-/srv/backups}`.
+// Lists the programs that a script calls, with the values that the script itself gives its variables: `BACKUPS=${BACKUPS:-/srv/backups}`.
 import { posix } from 'node:path';
 import type { Assignment, Command, CommandArgument, CommandExpansionPart, Word } from 'unbash';
-import { expandWord, type Unexpanded } from '../../support/shell/expand.ts';
-import { enclosing, type Located, nameOf, ShellScript } from '../../support/shell/script.ts';
+import { expandWord, type Unexpanded } from './expand.ts';
+import { enclosing, type Located, nameOf, ShellScript } from './script.ts';
 
 /** Stands for the directory of the script. It is deep, so that a path stays below it with `..`. */
 export const OWN_FOLDER = '/@script/4/3/2/1';
