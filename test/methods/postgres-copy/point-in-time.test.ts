@@ -93,6 +93,8 @@ test('recovers the server to a given time, and not further', async () => {
   // The promoted server keeps archiving, on a new timeline.
   const { artifact } = await backUp(postgresWalArchive(), server.archive);
   expect(artifact.metadata['last']).toMatch(/^00000002/);
+  const archived = await server.sql("SELECT pg_ls_dir('/archive')");
+  expect(archived.split('\n')).toContain('00000002.history');
 });
 
 /** Copied for each attempt: to restore it takes seconds. */

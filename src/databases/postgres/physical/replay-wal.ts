@@ -3,6 +3,7 @@ import { finding, usage } from '../../../support/errors.ts';
 import type { Restoring } from '../../tool.ts';
 import { harmlessOfDatabase } from '../../../support/redaction/database.ts';
 import { findServerFolder, type ServerFolder } from '../../common/server-folder.ts';
+import { keepForArchive } from '../keep-for-archive.ts';
 
 /** Where a tool puts the files of the WAL, as the server wrote them. */
 export const WAL = '$BACKUP/.swarm-drill/wal';
@@ -28,7 +29,7 @@ pg_controldata . | sed -n 's/^Bytes per WAL segment: */size /p'
 sed -n 's/^START WAL LOCATION: .*(file \\(.*\\))/first \\1/p' backup_label
 touch recovery.signal postgresql.conf
 log=$(mktemp)
-postgres -D . -c listen_addresses= -c unix_socket_directories=/tmp -c ssl=off -c archive_mode=off -c hot_standby=off \\
+postgres -D . -c listen_addresses= -c unix_socket_directories=/tmp -c ssl=off -c hot_standby=off ${keepForArchive('.')} \\
   -c logging_collector=off -c log_destination=stderr -c lc_messages=C -c recovery_target_timeline=latest \\
   -c "restore_command=cp ${WAL}/%f %p 2>/dev/null" >"$log" 2>&1 &
 while kill -0 $! 2>/dev/null && ! grep -qs '^ready' postmaster.pid; do sleep 0.2; done

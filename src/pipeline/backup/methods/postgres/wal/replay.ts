@@ -13,6 +13,7 @@ import {
   utcText,
   type WalPosition,
 } from '../../../../../databases/postgres/wal-position.ts';
+import { keepForArchive } from '../../../../../databases/postgres/keep-for-archive.ts';
 import type { WalCoverage } from './coverage.ts';
 import { NO_TARGET, recoverySetting, type RecoveryTarget } from './recovery-target.ts';
 import { lastPosition } from './require-coverage.ts';
@@ -52,7 +53,7 @@ const START = `
   export ARCHIVE=$2 data=$1 && shift 2 &&
   exec postgres -D "$data" "$@" -c data_directory="$data" -c hba_file=/tmp/hba.conf -c port=${PORT} \\
     -c unix_socket_directories=/tmp -c listen_addresses= -c logging_collector=off -c log_destination=stderr \\
-    -c hot_standby=off -c archive_mode=off -c restore_command='cp "$ARCHIVE/%f" "%p"' \\
+    -c hot_standby=off ${keepForArchive('"$data"')} -c restore_command='cp "$ARCHIVE/%f" "%p"' \\
     -c archive_cleanup_command= -c recovery_end_command= \\
     -c recovery_target_timeline=current -c recovery_target_action=promote`;
 
@@ -75,7 +76,8 @@ export function replayCommand(
   const settings = [
     `restore_command="cp ${posix.join('/archive', archivePath, '%f')} %p"`,
     ...targetSettings(target, coverage),
-    ...['recovery_target_action=promote', 'archive_mode=off'],
+    // Such a server has no archiver. It only marks the new timeline's files, which the service then archives.
+    ...['recovery_target_action=promote', 'archive_mode=on'],
   ].map((setting) => `-c ${setting}`);
   const script = `touch ${directory}/recovery.signal && postgres --single -D ${directory} ${settings.join(' ')} template1`;
   const volumes = ['-v', `${name}:/volume`, '-v', `${archive}:/archive:ro`];

@@ -19,7 +19,7 @@ const NO_TARGET = [
 ].join('');
 
 const expected = (setting: string): string =>
-  `docker run --rm --user 999:999 -v shop_data:/volume -v shop_archive:/archive:ro postgres:17 sh -c 'touch /volume/recovery.signal && postgres --single -D /volume -c restore_command="cp /archive/wal/%f %p" ${NO_TARGET}${setting}-c recovery_target_action=promote -c archive_mode=off template1'`;
+  `docker run --rm --user 999:999 -v shop_data:/volume -v shop_archive:/archive:ro postgres:17 sh -c 'touch /volume/recovery.signal && postgres --single -D /volume -c restore_command="cp /archive/wal/%f %p" ${NO_TARGET}${setting}-c recovery_target_action=promote -c archive_mode=on template1'`;
 
 test('replays the WAL from the path at which the container has the archive', () => {
   const coverage = { passesTarget: true } as WalCoverage;
