@@ -93,7 +93,7 @@ test('hides the passwords that a failing job traces', () => {
     "+ PGPASSWORD=s3cret AWS_SECRET_ACCESS_KEY='/a b' dump --password=x1 --table=orders",
   );
   expect(output.failure('failed').output).toBe(
-    '+ PGPASSWORD=… AWS_SECRET_ACCESS_KEY=… dump --password=… --table=orders',
+    '+ PGPASSWORD=… AWS_SECRET_ACCESS_KEY=… dump --password=… --table=…',
   );
 });
 

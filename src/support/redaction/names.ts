@@ -7,6 +7,8 @@ const names = new Set<string>();
 const pathParts = new Set<string>();
 const secrets = new Set<string>();
 const shortSecrets = new Set<string>();
+const envValues = new Set<string>();
+const ALL_KNOWN = [names, pathParts, secrets, shortSecrets, envValues];
 
 /** Shorter ones may be a part of anything. */
 const SHORTEST_NAME = 2;
@@ -54,14 +56,32 @@ function standingAlone(secret: string): RegExp {
   return new RegExp(String.raw`(?<![\w/.-])${word}(?![\w/=-]|\.\w${asLabel})`, 'g');
 }
 
+/** A shorter value is a port, a switch or a common word. */
+const SHORTEST_ENV_VALUE = 8;
+
+/** Values of a private env file. Any of them may be a credential, whatever its variable is called: the address of a webhook is one. */
+export function knowEnvValues(values: Iterable<string>): void {
+  for (const value of values)
+    for (const line of value.split(/[\r\n]+/).map((one) => one.trim()))
+      if (line.length >= SHORTEST_ENV_VALUE) envValues.add(line);
+}
+
+/** @param options.keepsNames whether a value stays that is also a name in the compose files */
+export const withoutEnvValues = (text: string, { keepsNames = false } = {}): string =>
+  [...envValues]
+    .filter((value) => !(keepsNames && names.has(value)))
+    // One value may contain another.
+    .sort((a, b) => b.length - a.length)
+    .reduce((rest, value) => rest.replaceAll(value, '…'), text);
+
 /** For a process that goes on with another project. */
 export function forgetKnown(): void {
-  for (const known of [names, pathParts, secrets, shortSecrets]) known.clear();
+  for (const known of ALL_KNOWN) known.clear();
 }
 
 /** Forgets all names and passwords until the result is disposed of. */
 export function setKnownAside(): Disposable {
-  const before = [names, pathParts, secrets, shortSecrets].map((known) => ({ known, values: [...known] }));
+  const before = ALL_KNOWN.map((known) => ({ known, values: [...known] }));
   forgetKnown();
   return {
     [Symbol.dispose]() {

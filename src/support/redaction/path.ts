@@ -42,5 +42,6 @@ export function shownUrl(url: string): string {
   const [, scheme = '', host = '', path = ''] =
     /^([a-z][a-z\d+.:]*):\/\/(?:[^/]*@)?([^/?#@]*)([^?#]*)/i.exec(url) ?? [];
   const isOwn = isKnownName(host.replace(/:\d+$/, '')) || /^(?:localhost|127\.|\[::1\])/.test(host);
-  return `${scheme}://${isOwn ? host : '…'}${shownPath(path)}`;
+  // The path of a webhook is its password, also in a drill of fixtures.
+  return `${scheme}://${isOwn ? host + shownPath(path) : `…${redactPath(path)}`}`;
 }

@@ -3,11 +3,11 @@
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import { noteInFull } from './in-full.ts';
-import { isKnownName, withoutAnySecret, withoutSecrets } from './names.ts';
+import { isKnownName, withoutAnySecret, withoutEnvValues, withoutSecrets } from './names.ts';
 import { shownPath, shownUrl } from './path.ts';
 import { isProgram } from './programs.ts';
 import { KNOWN_WORDS } from './words.ts';
-import { redactAssignments } from './passwords.ts';
+import { redactCredentials } from './passwords.ts';
 import { showsFixtures } from './fixtures.ts';
 import { forTerminal, noteGaps } from './left-out.ts';
 
@@ -165,11 +165,18 @@ function messageIn(line: string): string {
  * @param said what somebody else's program has printed
  */
 export function harmless(said: string): string {
-  if (showsFixtures()) return redactAssignments(forTerminal(said)).trim().slice(0, LONGEST_LINE);
+  if (showsFixtures()) return withoutCredentials(said);
   const line = sentenceIn(said);
   const shown = redact(line);
   if (shown !== said) noteInFull(said);
   if (shown.includes(HIDDEN)) noteGaps(line, shown);
+  return shown;
+}
+
+function withoutCredentials(said: string): string {
+  const clean = (text: string): string => redactCredentials(forTerminal(text)).trim().slice(0, LONGEST_LINE);
+  const [line, shown] = [clean(said), clean(withoutEnvValues(said, { keepsNames: true }))];
+  if (shown !== line) noteGaps(line, shown);
   return shown;
 }
 

@@ -1,10 +1,8 @@
 // The output of a backup job: a fact of the report if it exits with code 0, and a finding if it fails.
-import { stripVTControlCharacters } from 'node:util';
 import type { ContainerProcess } from '../../../lab/engine/start-process.ts';
 import type { JobOutputFact } from '../../../model/job-output.ts';
 import { type DrillError, finding } from '../../../support/errors.ts';
-import { withoutAnySecret } from '../../../support/redaction/names.ts';
-import { redactAssignments, redactPasswords } from '../../../support/redaction/passwords.ts';
+import { redactJobOutput, TRACE } from '../../../support/redaction/job-output.ts';
 import { reportFact } from '../../../support/trace.ts';
 
 /** In characters. A report shows less, so a secret that is truncated here is not shown. */
@@ -16,8 +14,6 @@ const MOST_ERRORS = 5;
 const COMPLAINT =
   /(?<![\w/.-])(?:error|fatal|failed|denied|refused|cannot|could not|unable to|not found|no such|not a TTY)(?![\w/-]|\.\w)/i;
 const LEVEL = /\b(?:(?<warning>warn|warning)|error|fatal)\b/i;
-/** What `set -x` prints. */
-const TRACE = /^\++ /;
 const INITIALISED = /already (?:exists|initialized)|encryption mode .*differs/i;
 
 const shorten = (line: string): string => line.trim().slice(0, LONGEST_REASON);
@@ -82,8 +78,7 @@ export class JobOutput {
   #redacted(): string {
     // The first line of a truncated output may begin in the middle of a secret.
     const whole = this.#printed.length < KEPT ? this.#printed : this.#printed.replace(/^.*[\r\n]/, '');
-    const printed = stripVTControlCharacters(`${whole.trimEnd()}\n${this.#running?.stderr() ?? ''}`);
-    return redactAssignments(redactPasswords(withoutAnySecret(printed))).trim();
+    return redactJobOutput(`${whole.trimEnd()}\n${this.#running?.stderr() ?? ''}`).trim();
   }
 
   /** @param what continues the title */

@@ -15,6 +15,7 @@ import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { findService } from '../../../project/mounts/lookup.ts';
 import { locateSources, nodePathsOf } from '../storage/locations.ts';
+import { registerEnvFiles } from './env-values.ts';
 import { isOneShot, runInService } from './in-service.ts';
 import { JobOutput } from './output.ts';
 import { planScript, runScript, type ScriptContext } from './script.ts';
@@ -43,6 +44,7 @@ export async function planJob(
 ): Promise<PlannedJob> {
   await registerStackSecrets(stacks);
   const context = scriptContextOf(written, stacks, base);
+  await registerEnvFiles(context.envFiles);
   const archives = [written.images ?? []].flat().map((path) => resolvePath(base, path));
   const images: (ImageRecipe | NamedImage)[] = [];
   const steps: PlannedStep[] = [];

@@ -1,14 +1,15 @@
 // A backup job drill shows all output except known secrets, so it has to know those in the files that the job gets.
 import { readFile, stat } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, extname } from 'node:path';
 import { knowSecrets } from '../../../support/redaction/names.ts';
 import { isSecret, secretsIn } from '../../../support/redaction/passwords.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { HostFile } from '../../deploy/host-files.ts';
+import { ENV_FILE, registerEnvFiles, registerIgnoredSettings } from './env-values.ts';
 
 /** In bytes. */
 const LARGEST = 65_536;
-const SETTINGS_FILE = /(?:^|\.)env(?:\.|$)|\.(?:ya?ml|co?nf|ini|sh)$|^credentials$/;
+const SETTINGS_FILE = /\.(?:ya?ml|co?nf|ini|sh)$|^credentials$/;
 /** `restic-password`, `.pgpass` or `backup.key`, but not `password-form.ts`. */
 const isSecretFile = (name: string): boolean =>
   isSecret(name) && /^\.?[^.]+(?:\.(?:txt|key|pem|pass\w*|secret))?$/.test(name);
@@ -32,15 +33,26 @@ const readSmall = (file: string): Promise<string> =>
 
 export async function registerSecrets(files: readonly HostFile[], values: readonly Buffer[]): Promise<void> {
   knowSecrets(values.flatMap((value) => inSecret(value.toString())));
+  const envFiles: string[] = [];
+  const settings: string[] = [];
   for (const { path, from } of files.filter(({ isLink }) => !isLink)) {
-    if (isSecretFile(basename(path))) knowSecrets(inSecret(await readSmall(from)));
-    else if (SETTINGS_FILE.test(basename(path))) knowSecrets(inSettings(await readSmall(from)));
+    const name = basename(path);
+    const [isEnv, isSettings] = [ENV_FILE.test(name), SETTINGS_FILE.test(name)];
+    if (isSecretFile(name)) knowSecrets(inSecret(await readSmall(from)));
+    else if (isEnv || isSettings) knowSecrets(inSettings(await readSmall(from)));
+    if (isEnv || ENV_FILE.test(basename(from))) envFiles.push(from);
+    // A script may source `backup.conf` or `/etc/default/backup`.
+    else if (isSettings || extname(name) === '') settings.push(from);
   }
+  await registerEnvFiles(envFiles);
+  await registerIgnoredSettings(settings);
 }
 
-/** The environment of services is registered when their compose files are read. */
+/** The passwords in the environment of services are registered when their compose files are read. */
 export async function registerStackSecrets(stacks: readonly StackFacts[]): Promise<void> {
-  for (const { secrets, configs } of stacks) {
+  for (const { secrets, configs, envFiles } of stacks) {
+    await registerEnvFiles(envFiles);
+    await registerIgnoredSettings([...secrets, ...configs].flatMap(({ file }) => file ?? []));
     for (const { file } of secrets) if (file !== undefined) knowSecrets(inSecret(await readSmall(file)));
     for (const { file } of configs) if (file !== undefined) knowSecrets(inSettings(await readSmall(file)));
   }

@@ -8,6 +8,7 @@ import type { ExecOptions } from '../../../lab/engine/start-process.ts';
 import { DrillError, finding, reworded } from '../../../support/errors.ts';
 import { commandLine, quoteForShell } from '../../../support/program/shell.ts';
 import { asSettings, typedCommand } from '../../../support/program/typed-command.ts';
+import { redactJobOutput } from '../../../support/redaction/job-output.ts';
 import { forTerminal } from '../../../support/redaction/left-out.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
 import { secretsIn } from '../../../support/redaction/passwords.ts';
@@ -61,7 +62,7 @@ export async function runCommand(
       code: error.code,
       node: node.name,
       command: text,
-      output: hideSecrets(error.output ?? ''),
+      output: redactJobOutput(error.output ?? ''),
       isOwnOutput: isPublic && !hasStoredData(),
     });
   }
