@@ -13,6 +13,8 @@ export type { StoredTarget } from '../pipeline/locate/find-stored.ts';
 export { namedIn, type SwarmFile } from '../pipeline/restore/swarm/file.ts';
 export { findBackup } from '../pipeline/restore/restorer/find-backup.ts';
 export { type FoundBackup, restorerOf } from '../pipeline/restore/restorer/restorer.ts';
+export { findPassedLimit } from '../pipeline/verify/checks/backup-age.ts';
+export { underTargetNames } from '../pipeline/verify/trends/other-checkout.ts';
 
 // 3. Find the data that the drill would not restore.
 export { describeEntry, type MissingEntry, nameInDrill } from '../pipeline/locate/origins/missing-entries.ts';

@@ -167,6 +167,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   const aboutChecks: string[] = [];
   const checks = await startAndCheck(job, filled, {
     limit,
+    reports,
     onRemark: (remark) => void aboutChecks.push(remark),
   });
   await deployment.settle();

@@ -1,5 +1,6 @@
 // What the plan says of the backup: which one it is, how old, and what drills have found in it.
-import { contentsFile, readContents, type Remembered } from '../../../pipeline/verify/trends/remembered.ts';
+import { findPassedLimit, type StoredTarget, underTargetNames } from '../../../drill-kinds/real-restore.ts';
+import { contentsFile, readContents } from '../../../pipeline/verify/trends/remembered.ts';
 import { collectDrills } from '../../../records/history/drill-history.ts';
 import { readHistory } from '../../../records/history/history.ts';
 import { type Occurrence, readReport } from '../../../records/history/past-run.ts';
@@ -10,27 +11,32 @@ import { count } from '../../../support/count.ts';
 import { reasonOf } from '../../../support/errors.ts';
 import { describeBackup, type Job } from './job.ts';
 import { note, ok, type Row } from './row.ts';
-import type { Contents } from '../../../model/contents.ts';
-import { ownWordsOf } from '../../../project/compose/own-words.ts';
 
 const ageOf = (time: Date | string): number => (Date.now() - Number(new Date(time))) / 1000;
 
-export function describeFound({ found, drill }: Job): Row[] {
-  const { stored, swarm, externals } = found;
+async function describeTarget({ found, drill: { rpo } }: Job, one: StoredTarget): Promise<Row> {
+  const { changedAt, bytes, doubts } = one.item;
+  const age = ageOf(changedAt);
+  const limit = found.at === undefined ? await findPassedLimit(one.item, age, rpo) : undefined;
+  const overdue =
+    rpo === undefined
+      ? 'the next backup is overdue, so a newer one may be missing here'
+      : 'that is older than `rpo` allows';
+  const said = [
+    `${describeBackup(one)}, ${formatAge(age)} old, ${formatRoughly(bytes)}`,
+    ...doubts,
+    ...(limit === undefined ? [] : [overdue]),
+  ];
+  return (said.length > 1 ? note : ok)(one.target.name, said.join('; '));
+}
+
+export async function describeFound(job: Job): Promise<Row[]> {
+  const { stored, swarm, externals } = job.found;
   return [
     ...[...new Set(stored.map(({ store }) => store.name))].map((name) =>
       ok('backup source', `${name} can be read`),
     ),
-    ...stored.map((one) => {
-      const { changedAt, bytes, doubts } = one.item;
-      const isOld = found.at === undefined && ageOf(changedAt) > (drill.rpo ?? Infinity);
-      const said = [
-        `${describeBackup(one)}, ${formatAge(ageOf(changedAt))} old, ${formatRoughly(bytes)}`,
-        ...doubts,
-        ...(isOld ? ['that is older than `rpo` allows'] : []),
-      ];
-      return (said.length > 1 ? note : ok)(one.target.name, said.join('; '));
-    }),
+    ...(await Promise.all(stored.map((one) => describeTarget(job, one)))),
     ...(swarm
       ? [
           ok(
@@ -54,7 +60,7 @@ export const describeDrills = (job: Job, reports: string): Promise<Row[]> =>
 async function readDrills({ name, found, stacks }: Job, reports: string): Promise<Row[]> {
   const { last, recoveries = [] } =
     collectDrills(await readHistory(reports), 1).find(({ drill }) => drill === name) ?? {};
-  const counted = await readContents(contentsFile(reports, name));
+  const counted = underTargetNames(await readContents(contentsFile(reports, name)), found.stored, stacks);
   const timesOf = async (run: Occurrence | undefined): Promise<string[]> =>
     ((run && (await readReport(reports, run)))?.artifacts ?? []).map(({ createdAt }) => createdAt).sort();
   const takeGood = (time: string | undefined): string =>
@@ -65,7 +71,7 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
 
   const losses = found.stored.flatMap(({ target, item }) => {
     // A loss that the last drill has found is most likely in a newer backup, too.
-    const nights = nightsOf(target.name, counted, stacks).filter(
+    const nights = (counted[target.name] ?? []).filter(
       ({ takenAt }) => takenAt <= item.changedAt.toISOString(),
     );
     const { losses: lost = [], takenAt = '' } = nights.at(-1) ?? {};
@@ -99,15 +105,4 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
       : note('last drill', `${when}: ${verdict}: ${reason}`, losses.length > 0 ? undefined : takeGood(good)),
     ...losses,
   ];
-}
-
-/** Drills remember a folder of the project by the path that it had where they ran. */
-function nightsOf(entry: string, counted: Remembered, stacks: Job['stacks']): readonly Contents[] {
-  const written = ownWordsOf(stacks)(entry);
-  const isSame = (path: string): boolean =>
-    written.startsWith('./') && path.slice(1).endsWith(written.slice(1));
-  const [shortest = ''] = Object.keys(counted)
-    .filter(isSame)
-    .sort((a, b) => a.length - b.length);
-  return counted[entry] ?? counted[shortest] ?? [];
 }

@@ -80,7 +80,7 @@ export async function makePlan(
   const sections = [
     {
       title: 'Backup',
-      rows: [...describeFound(job), ...describeGaps(gaps), ...(await describeDrills(job, reports))],
+      rows: [...(await describeFound(job)), ...describeGaps(gaps), ...(await describeDrills(job, reports))],
     },
     {
       title: 'Services',

@@ -4,6 +4,7 @@ import type { CheckResult } from '../../../model/check.ts';
 import { monotonic, type Seconds } from '../../../support/clock.ts';
 import { step } from '../../../support/trace.ts';
 import { type Filled, newRestored } from '../../verify/checks/restored.ts';
+import type { Stage } from '../../verify/checks/row.ts';
 import { selectChecks } from '../../verify/checks/select.ts';
 import { copiesOf } from '../../../project/drill-file/targets.ts';
 import { askAll } from '../../verify/expect/ask.ts';
@@ -17,6 +18,8 @@ import { findManifests } from '../../locate/find-manifests.ts';
 interface Options {
   /** How long the services may take to start. */
   readonly limit: Seconds;
+  /** The directory of all runs. The checks read the history of drills there, if it has one. */
+  readonly reports: string;
   /** Gets each reason why a manifest or an expectation is not used. */
   readonly onRemark: (remark: string) => void;
 }
@@ -28,7 +31,7 @@ interface Options {
 export async function startAndCheck(
   read: ReadDrill,
   filled: Filled,
-  { limit, onRemark }: Options,
+  { limit, reports, onRemark }: Options,
 ): Promise<CheckResult[]> {
   const { session, found, isPartial } = filled;
   // `command` expectations are skipped, because they may change data.
@@ -62,14 +65,39 @@ export async function startAndCheck(
   // The services already run, and a bad manifest is no fault of the restore.
   const { usable, problems } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
   for (const { text } of problems) onRemark(`not compared with production: ${text}`);
-  const checks = selectChecks(
-    { ...started, found: { ...found, manifests: { usable, problems: [] } }, releasedAt, questions, answers },
-    // A restore does not change the history of drills.
-    { runner: 'restore', drillFile: read.file, reports: undefined, mayDestroy: false },
-  );
-  return step('check the data and the services', () =>
-    Promise.all(checks.map((check) => runCheck(check, false, observeOwn))),
-  );
+  const restored = {
+    ...started,
+    found: { ...found, manifests: { usable, problems: [] } },
+    releasedAt,
+    questions,
+    answers,
+  };
+  const run = (stages: readonly Stage[]): Promise<CheckResult[]> =>
+    Promise.all(
+      selectChecks(restored, {
+        runner: 'restore',
+        stages,
+        drillFile: read.file,
+        reports,
+        mayDestroy: false,
+      }).map(async (check) => withoutAcceptCommands(await runCheck(check, false, observeOwn))),
+    );
+  // The comparison with earlier backups needs the rows that the first checks count.
+  return step('check the data and the services', async () => [
+    ...(await run(['arrival', 'data'])),
+    ...(await run(['controls'])),
+  ]);
+}
+
+/** `accept` knows only what a drill has found. */
+function withoutAcceptCommands({ findings, comparison, ...result }: CheckResult): CheckResult {
+  return {
+    ...result,
+    ...(findings && { findings: findings.map(({ accept: _, ...one }) => one) }),
+    ...(comparison && {
+      comparison: { ...comparison, changes: comparison.changes.map(({ accept: _, ...one }) => one) },
+    }),
+  };
 }
 
 function isAboutRestored({ services, about }: Question, { found, session }: Filled): boolean {

@@ -29,12 +29,20 @@ function limitWithoutRpo(times: readonly number[]): number {
 /** Does not prove that earlier backups were on time. A backup that the user has chosen may have any age. */
 export function backupIsRecent(
   { drill, found: backup }: RestoredStacks,
-  { rpo = drill.rpo, isGivenDump }: CheckContext,
+  { rpo = drill.rpo, isGivenDump, isRealRestore }: CheckContext,
 ): Check[] {
   const parts = listParts(backup);
   if (parts.length === 0 || backup.at !== undefined || (isGivenDump && rpo === undefined)) return [];
+  // Time has passed since the disaster, and no restore can make the backup newer.
+  const mayFail = rpo !== undefined && !isRealRestore;
   return [
-    { kind: 'backup-recent', ...ABOUT_AGE, required: true, covers: [], observe: () => judgeAges(parts, rpo) },
+    {
+      kind: 'backup-recent',
+      ...ABOUT_AGE,
+      required: true,
+      covers: [],
+      observe: () => judgeAges(parts, { rpo, mayFail }),
+    },
   ];
 }
 
@@ -59,9 +67,15 @@ function listParts({ stored, swarm }: RestoredStacks['found']): DatedPart[] {
   ];
 }
 
-async function judgeAges(parts: readonly DatedPart[], rpo: number | undefined): Promise<Observation> {
+interface AgeRule {
+  readonly rpo: number | undefined;
+  /** Whether an old backup is a fault. Otherwise it leaves the check unproven. */
+  readonly mayFail: boolean;
+}
+
+async function judgeAges(parts: readonly DatedPart[], { rpo, mayFail }: AgeRule): Promise<Observation> {
   const old = (await Promise.all(parts.map((part) => findTooOld(part, rpo)))).flat();
-  if (rpo === undefined && old.length > 0) return unproven(old);
+  if (!mayFail && old.length > 0) return unproven(old);
   const oldest = Math.max(0, ...parts.map(({ age }) => age.ageSeconds));
   return observed({
     compared: parts.length,
@@ -72,8 +86,22 @@ async function judgeAges(parts: readonly DatedPart[], rpo: number | undefined): 
 }
 
 async function findTooOld({ age, item }: DatedPart, rpo: number | undefined): Promise<Finding[]> {
-  if (age.ageSeconds <= (rpo ?? SHORTEST_LIMIT)) return [];
-  if (rpo !== undefined) return [found('backup-too-old', { ...age, rpoSeconds: rpo })];
-  const limitSeconds = limitWithoutRpo((await item.backupTimes?.()) ?? []);
-  return age.ageSeconds <= limitSeconds ? [] : [found('backup-overdue', { ...age, limitSeconds })];
+  const limitSeconds = await findPassedLimit(item, age.ageSeconds, rpo);
+  if (limitSeconds === undefined) return [];
+  return [
+    rpo === undefined
+      ? found('backup-overdue', { ...age, limitSeconds })
+      : found('backup-too-old', { ...age, rpoSeconds: rpo }),
+  ];
+}
+
+/** Returns the age that the newest backup may have, in seconds, if this one is older. */
+export async function findPassedLimit(
+  item: StoredItem,
+  ageSeconds: number,
+  rpo: number | undefined,
+): Promise<number | undefined> {
+  if (ageSeconds <= (rpo ?? SHORTEST_LIMIT)) return undefined;
+  const limit = rpo ?? limitWithoutRpo((await item.backupTimes?.()) ?? []);
+  return ageSeconds > limit ? limit : undefined;
 }

@@ -7,6 +7,7 @@ import { findDeletedTogether } from '../trends/deleted-together.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
 import type { Production } from '../trends/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../trends/remembered.ts';
+import { underTargetNames } from '../trends/other-checkout.ts';
 import { totalsOf } from '../trends/totals.ts';
 import { found as foundChange } from '../trends/wording/changes.ts';
 import { DOES_NOT_PROVE, found, nameOfCheck } from '../trends/wording/comparison.ts';
@@ -48,15 +49,23 @@ export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext):
   }));
 }
 
+/** Compares with what earlier drills have counted, and with the listings and sizes of earlier backups. */
+export const hasAllWithoutLoading = (restored: RestoredStacks, context: CheckContext): Check[] =>
+  hasAllOfBefore(restored, { ...context, mayDestroy: false });
+
 async function compareAll(
   restored: RestoredStacks,
-  { drillFile, reports, spare, mayDestroy }: CheckContext,
+  { drillFile, reports, spare, mayDestroy, isRealRestore }: CheckContext,
 ): Promise<ReadonlyMap<string, Observation>> {
   const { name: drill } = toDrillFile(drillFile);
   const read = restored.found.ordinaryRuns ?? reports;
   const file = read && contentsFile(read, drill);
   const accept = (thing: string): string => acceptCommand(drill, thing, reports);
-  const known = withoutOtherTops(file === undefined ? {} : await readContents(file), restored.found.stored);
+  const history = file === undefined ? {} : await readContents(file);
+  const known = withoutOtherTops(
+    isRealRestore ? underTargetNames(history, restored.found.stored, restored.session.stacks) : history,
+    restored.found.stored,
+  );
   const accepted = await readAccepted(drillFile);
   const { production, inManifest, problems } = await readProduction(restored);
   const nights = (await countNights(restored, known, { accepted, production, spare, mayDestroy })).map(
@@ -87,7 +96,8 @@ async function compareAll(
       changes: ofRepository,
     } = await findLostBackups(restored, compared, known[of] ?? []);
     const listed = isTruncated ? listChanges(compared) : doubtEdits(listChanges(compared), before);
-    const changes = [...ofRepository, ...listed];
+    // People often copy only the newest backup to a new machine.
+    const changes = [...(isRealRestore && !gone ? [] : ofRepository), ...listed];
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [problems.get(of) ?? [], isCut ? locateSmaller(of, smaller) : []].flat();
     const observed =
@@ -104,7 +114,7 @@ async function compareAll(
     const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
     added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
   }
-  if (reports !== undefined) await rememberContents(contentsFile(reports, drill), added);
+  if (reports !== undefined && !isRealRestore) await rememberContents(contentsFile(reports, drill), added);
   return observations;
 }
 

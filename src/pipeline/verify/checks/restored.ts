@@ -76,7 +76,7 @@ export interface CheckContext {
   readonly isTypeScript?: boolean | undefined;
   /** Whether the drill has only dumps, and no compose file. Default false. */
   readonly isDumpAlone?: boolean | undefined;
-  /** Whether `swarm-drill restore` runs the checks. Default false. */
+  /** Whether `swarm-drill restore` runs the checks. They then read the history in `reports`, and add nothing to it. Default false. */
   readonly isRealRestore?: boolean | undefined;
   /** Returns other stacks to empty instead. */
   readonly spare?: (() => Promise<RestoredStacks>) | undefined;
@@ -105,10 +105,10 @@ export const answeringServices = ({
 
 export const remembering = (
   { found, session }: RestoredStacks,
-  { drillFile, reports }: CheckContext,
+  { drillFile, reports, isRealRestore = false }: CheckContext,
 ): Remembering => ({
   drillFile,
   reports: found.ordinaryRuns ?? reports,
-  isAside: found.at !== undefined,
+  isAside: found.at !== undefined || isRealRestore,
   isUpgrade: isUpgrade(session),
 });

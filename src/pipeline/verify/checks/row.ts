@@ -24,7 +24,7 @@ export interface CheckRow {
   readonly rule: readonly string[];
   /** How it may change data. `restore` never runs such a check. */
   readonly writes?: string;
-  /** What `restore` and a job drill run instead: neither needs the comparison with empty volumes. */
+  /** What `restore` and a job drill run instead. It changes no data. */
   readonly readOnly?: MakeChecks;
   /** Who does not run it, and why. */
   readonly except?: Readonly<Partial<Record<Runner, string>>>;

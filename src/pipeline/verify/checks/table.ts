@@ -3,7 +3,7 @@
 import { DATABASE_RULES } from '../../../model/check-kinds.ts';
 import { dataCanBeUsed, noDatabaseIsNew, passwordsAreRight, servicesWork } from './application.ts';
 import { backupIsRecent } from './backup-age.ts';
-import { hasAllOfBefore } from './changes.ts';
+import { hasAllOfBefore, hasAllWithoutLoading } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
 import { databasesHaveRows } from './copied-databases.ts';
 import { storesHaveData } from './counted-stores.ts';
@@ -18,7 +18,7 @@ import { matchesProduction } from './matches-production.ts';
 import { ownTests } from './own-tests.ts';
 import { partsCameBack } from './parts.ts';
 import type { CheckRow } from './row.ts';
-import { servicesAreUp } from './services-up.ts';
+import { frontPagesAnswer, servicesAreUp } from './services-up.ts';
 import { needsData } from './without-data.ts';
 import { swarmCameBack } from '../../restore/swarm/swarm-contents.ts';
 import { runbookWorks } from '../../restore/runbook/check.ts';
@@ -81,7 +81,6 @@ export const CHECKS: readonly CheckRow[] = [
       job: 'the drill uses markers to measure the age of the restored data, and compares that age with the RPO',
       typescript:
         'the drill already compares its RPA with the RPO, and the RPA is never less than the age of the backup',
-      restore: 'the restore plan shows the age of the backup, and the operator confirms the plan',
     },
   },
   {
@@ -371,6 +370,7 @@ export const CHECKS: readonly CheckRow[] = [
       ...DATABASE_RULES.storeCounts,
     ],
     writes: 'the check loads an earlier dump, and updates the history of the drill',
+    readOnly: hasAllWithoutLoading,
     except: { job: HAS_BASELINE },
   },
   // Last, to notice a service that exits during the other checks. They look earlier if one of those empties the volumes.
@@ -391,8 +391,13 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'application-answers',
     stage: 'controls',
     make: servicesWork,
-    rule: ['pipeline/verify/application/findings.ts', 'pipeline/verify/application/services/'],
+    rule: [
+      'pipeline/verify/application/findings.ts',
+      'pipeline/verify/checks/services-up.ts',
+      'pipeline/verify/application/services/',
+    ],
     writes: 'the check follows links on the pages of the application, and such a request may change data',
+    readOnly: frontPagesAnswer,
     except: { job: HAS_BASELINE, dump: NO_APPLICATION },
   },
 ];

@@ -56,11 +56,7 @@ export async function lookWithData(
   const looked = await look(
     services.filter((service) => !absent.includes(service)),
     { session, startedAt, answered, before, deadlines: deadlinesBy(known.services) },
-    {
-      withPages: true,
-      deadlines: deadlinesBy(known.pages),
-      before: (key) => (known.pages[key] === SILENT ? 'silent' : beforeOf(known.pages, key)),
-    },
+    { withPages: true, deadlines: deadlinesBy(known.pages), before: (key) => frontBefore(known.pages, key) },
   );
   const notStarted = absent.map((service): Seen => {
     const thing = nameOf(service, session.stacks);
@@ -71,6 +67,25 @@ export async function lookWithData(
   });
   return { ...looked, services: [...looked.services, ...notStarted] };
 }
+
+const frontBefore = (known: Usual, key: string): Before | 'silent' =>
+  known[key] === SILENT ? 'silent' : beforeOf(known, key);
+
+/** Requests only the page `/`, because a link may change data. @param known what earlier drills have noted of pages */
+export async function lookAtFronts(
+  services: readonly SeenService[],
+  looking: Looking,
+  { known, deadlines }: { readonly known: Usual; readonly deadlines: StartDeadlines },
+): Promise<Looked> {
+  const ofPages = { withPages: false, deadlines, before: (key: string) => frontBefore(known, key) };
+  const asked = await Promise.all(services.map((one) => askFronts(one, looking, ofPages)));
+  return { services: services.flatMap(({ seen }) => seen), ...splitSilent(asked.flat()) };
+}
+
+const splitSilent = (asked: readonly (Front | string)[]): Pick<Looked, 'fronts' | 'silent'> => ({
+  fronts: asked.filter((one) => typeof one !== 'string'),
+  silent: asked.filter((one) => typeof one === 'string'),
+});
 
 /** A container that has exited with 0, and that nothing is meant to restart, is a job that has done its work. */
 async function listNotStarted(
@@ -138,11 +153,9 @@ async function look(services: readonly ServiceFacts[], looking: Looking, ofPages
   const all = await Promise.all(
     visits.map(async (one) => (endedAgain.includes(one) ? explainEnd(one, session) : one)),
   );
-  const asked = all.flatMap(({ fronts }) => fronts);
   return {
     services: all.flatMap(({ seen, health }) => [...seen, ...(health ? [health] : [])]),
-    fronts: asked.filter((one) => typeof one !== 'string'),
-    silent: asked.filter((one) => typeof one === 'string'),
+    ...splitSilent(all.flatMap(({ fronts }) => fronts)),
   };
 }
 

@@ -121,4 +121,4 @@ export const describeUp = (services: number): string => count(services, 'service
 export const describeSteady = (services: number): string =>
   `${count(services, 'service')}, none of which restarts`;
 export const describeRequests = (fronts: readonly string[], pages: number): string =>
-  `requested / from ${fronts.join(', ')}, and ${count(pages, 'page or picture', 'pages and pictures')} that it links to`;
+  `requested / from ${fronts.join(', ')}${pages === 0 ? '' : `, and ${count(pages, 'page or picture', 'pages and pictures')} that it links to`}`;
