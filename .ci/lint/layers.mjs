@@ -13,7 +13,7 @@ const STORED_RUNS = 'formats/runs';
 
 /** What knows neither compose files nor drill files. */
 const TOOLS = [...BASICS, 'lab/containers', 'lab/vault', 'databases', 'sources', 'swarm-backup', 'drill'];
-const PROJECT = ['project/compose', 'project/mounts', 'project/drill-file'];
+const PROJECT = ['project/compose', 'project/mounts', 'project/sidecars', 'project/drill-file'];
 const LOCATE = ['', '/origins', '/backed-up', '/accounting'].map((folder) => `pipeline/locate${folder}`);
 
 /** The steps that work on a user's project. Each may import those before it. */

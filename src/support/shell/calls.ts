@@ -1,6 +1,6 @@
 // Lists the programs that a script calls, with the values that the script itself gives its variables: `BACKUPS=${BACKUPS:-/srv/backups}`.
 import { posix } from 'node:path';
-import type { Assignment, Command, CommandArgument, CommandExpansionPart, Word } from 'unbash';
+import type { Assignment, Command, CommandArgument, CommandExpansionPart, SyntaxNode, Word } from 'unbash';
 import { expandWord, type Unexpanded } from './expand.ts';
 import { enclosing, type Located, nameOf, ShellScript } from './script.ts';
 
@@ -25,9 +25,15 @@ export interface Call {
   /** The files of `<`, and those of `>` and `>>`. */
   readonly inputs: readonly string[];
   readonly outputs: readonly string[];
+  /** The texts of `<<` and `<<<`, as they are written. */
+  readonly documents: readonly string[];
   /** The working directory, as far as `cd` with a known path says. */
   readonly folder: string;
   readonly isInFunction: boolean;
+  /** The loops, branches and functions that contain it, the nearest first, also those around the call of its script. */
+  readonly above: readonly SyntaxNode[];
+  /** Whether it is in a branch of `case "$1"` that the argument does not select. */
+  readonly isSkipped: boolean;
   /** The call whose output it reads through `|`. */
   readonly pipedFrom?: Call | undefined;
   /** The absolute path of the script that it runs or sources, if `include` has its text. */
@@ -87,6 +93,7 @@ class CallReader {
   ]);
   readonly #include: CallOptions['include'];
   #folder: string;
+  #hasShifted = false;
 
   constructor(start: string, { values = {}, include }: CallOptions) {
     this.#folder = start;
@@ -152,12 +159,30 @@ class CallReader {
       assignments: assigned.map((one) => ({ name: one.name, value: this.#valueOf(one), isPassedOn })),
       inputs: filesOf(/^<$/),
       outputs: filesOf(/^&?>[>|]?$/),
+      documents: redirects.flatMap((one) =>
+        one.type === 'HereDoc' ? one.body.text : one.type === 'HereString' ? (one.target?.value ?? []) : [],
+      ),
       folder: this.#folder,
       isInFunction: outer?.isInFunction === true || enclosing(located, 'Function') !== undefined,
+      above: [...located.above, ...(outer?.above ?? [])],
+      isSkipped: outer?.isSkipped === true || this.#isSkipped(located),
     };
   }
 
+  #isSkipped(located: Located<Command>): boolean {
+    // There, `$1` is not the first argument of the script.
+    if (this.#hasShifted || enclosing(located, 'Function', 'While', 'For')) return false;
+    const [choice, branch] = [enclosing(located, 'Case'), enclosing(located, 'CaseItem')];
+    if (!choice || !branch || !/^"?\$\{?1\b/.test(choice.word.text)) return false;
+    const argument = this.#expand(choice.word);
+    const differs = ({ value }: Word): boolean => /^[\w-]+$/.test(value) && value !== argument;
+    return !argument.includes('$') && branch.pattern.every(differs);
+  }
+
   #remember({ program, words, assignments }: Call, located: Located<Command>): void {
+    this.#hasShifted ||=
+      (program === 'shift' || words.join(' ').startsWith('set --')) &&
+      !enclosing(located, 'Case', 'Function');
     const isNested = enclosing(located, 'If', 'Case', 'While', 'For', 'Function') !== undefined;
     if (program === '' || DECLARES.includes(program))
       for (const { name, value } of assignments) {
@@ -244,12 +269,18 @@ function withoutWrappers(words: readonly string[]): readonly string[] {
 
 export const SOURCES = /^(?:source|\.)$/;
 
-/** Returns the path of the file that it would run as a script. */
-function scriptPathIn({ program, words, folder }: Call): string | undefined {
-  const isShell = SOURCES.test(program) || /^(?:ba|da)?sh$/.test(program);
-  if (isShell && words.some((word) => /^-[a-z]*c$/.test(word))) return undefined;
-  const word = isShell ? words.find((one, at) => at > 0 && !one.startsWith('-')) : words[0];
-  return word !== undefined && (isShell || word.includes('/')) ? posix.resolve(folder, word) : undefined;
+const SHELLS = /^(?:ba|da|a)?sh$/;
+
+/** Returns the word that names the file which it would run as a script. Without a slash, a program is on the `PATH` instead. */
+export function scriptWordIn({ program, words }: Call): string | undefined {
+  if (!SOURCES.test(program) && !SHELLS.test(program)) return words[0]?.includes('/') ? words[0] : undefined;
+  if (words.some((word) => /^-[a-z]*c$/.test(word))) return undefined;
+  return words.find((one, at) => at > 0 && !one.startsWith('-') && !/^-[a-z]*o$/.test(words[at - 1] ?? ''));
+}
+
+function scriptPathIn(call: Call): string | undefined {
+  const word = scriptWordIn(call);
+  return word === undefined ? undefined : posix.resolve(call.folder, word);
 }
 
 /** Returns the command that pipes into this one. */
@@ -263,8 +294,7 @@ function commandBefore(located: Located<Command>): unknown {
 function scriptIn({ program, words }: Call): string | undefined {
   if (program === 'eval') return words.slice(1).join(' ');
   if (program === 'trap') return words[1];
-  const option = /^(?:(?:ba|da)?sh|su)$/.test(program)
-    ? words.findIndex((word) => /^-[a-z]*c$/.test(word))
-    : -1;
+  const option =
+    SHELLS.test(program) || program === 'su' ? words.findIndex((word) => /^-[a-z]*c$/.test(word)) : -1;
   return option < 0 ? undefined : words[option + 1];
 }

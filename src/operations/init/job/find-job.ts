@@ -6,6 +6,7 @@ import { readTextSync } from '../../../support/read-text.ts';
 import { allNamed } from '../../../project/compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
+import { mountedFilesOf, readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
 import { type Call, listCalls } from '../../../support/shell/calls.ts';
 import { findStartFolder, foldersUpTo } from '../../../pipeline/scripts/start-folder.ts';
@@ -14,7 +15,7 @@ import { findRunbook } from '../find-runbook.ts';
 import { Choices } from '../choices.ts';
 import type { Entry } from '../drill-text.ts';
 import { isSecretPath } from '../runbook.ts';
-import { findJobCommands, listCallsIn, mountedFilesOf, readIfText } from './service-commands.ts';
+import { findJobCommands, listCallsIn } from './service-commands.ts';
 
 export interface JobStep {
   /** Undefined for a script on the manager. */

@@ -1,42 +1,11 @@
 // Reads the commands that a service runs, with the scripts of the project that it mounts.
-import { statSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { basename } from 'node:path';
 import { commandLine } from '../../../support/program/shell.ts';
-import { readTextSync } from '../../../support/read-text.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { backupReason } from '../../../project/compose/roles.ts';
-import { isWithin } from '../../../project/mounts/project.ts';
+import { mountedFilesOf, ownCommandOf, readMounted } from '../../../project/sidecars/mounted-files.ts';
 import { type Call, listCalls, SOURCES } from '../../../support/shell/calls.ts';
 import { interpreterOf } from '../../../pipeline/scripts/interpreter.ts';
-
-/** Returns the bind mounts and configs of a service, with their paths on this machine, the innermost first. */
-export const mountedFilesOf = ({ mounts, objectMounts }: ServiceFacts, { configs }: StackFacts) =>
-  [
-    ...objectMounts.flatMap(({ kind, source, target }) => {
-      const file = kind === 'configs' ? configs.find(({ name }) => name === source)?.file : undefined;
-      return file === undefined ? [] : { source: file, target };
-    }),
-    ...mounts.filter(({ kind }) => kind === 'bind'),
-  ].sort((a, b) => b.target.length - a.target.length);
-
-/** Returns undefined for anything but a text file, such as a program or a socket. */
-export function readIfText(file: string | undefined): string | undefined {
-  try {
-    return file !== undefined && statSync(file).isFile() ? readTextSync(file) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** @param path in the container */
-export function readMounted(path: string, service: ServiceFacts, stack: StackFacts): string | undefined {
-  const mount = mountedFilesOf(service, stack).find(({ target }) => isWithin(path, target));
-  return readIfText(mount && join(mount.source, relative(mount.target, path)));
-}
-
-/** `run` has lost the quotes around the script of `[sh, -c, …]`, and Compose leaves `$$` in it. */
-export const ownCommandOf = ({ run }: ServiceFacts): string =>
-  run.replace(/^\s*\S*sh\s+-\w*c\s+(?=[^\s'"])/, '').replaceAll('$$', '$');
 
 export const listCallsIn = (
   service: ServiceFacts,

@@ -16,7 +16,7 @@ import {
   streamLocation,
   UNKNOWN_ADDRESS,
 } from './locations.ts';
-import { ownCommandOf, readMounted } from './service-commands.ts';
+import { ownCommandOf, readMounted } from '../../../project/sidecars/mounted-files.ts';
 import { View } from './view.ts';
 
 /** @param output where the standard output of the script goes @returns them in the order of the script */
