@@ -93,6 +93,10 @@ export interface Change extends Loss {
   readonly isLoss: boolean;
   /** Over half is gone, and the history has nothing like it. That is a loss even if production has lost as much. */
   readonly isMajor?: true;
+  /** The table has no rows, and its number had never fallen. Production explains that only if it has none either. */
+  readonly isEmptied?: true;
+  /** It is a doubt that more earlier backups could decide. */
+  readonly hasShortHistory?: true;
   /** The reason, the likely cause of a doubt, or more detail about a loss. */
   readonly because?: string;
 }
@@ -132,10 +136,21 @@ export const Comparison = z.object({
   of: z.string().describe('the service or volume'),
   production: z.boolean().describe('whether also with the numbers that the backup job counted in production'),
   backups: count.describe('with how many earlier backups'),
-  last: z.iso.datetime().nullable().describe('when the last of them was made, UTC'),
+  counted: count
+    .optional()
+    .describe('how many of them were counted; of the others, only the size of the dump was compared'),
+  last: z.iso.datetime().nullable().describe('when the last counted one was made, or else the last one, UTC'),
   changes: z.array(ChangeFact).describe('the largest loss first'),
 });
 export type Comparison = Fact<typeof Comparison>;
+
+/** Of a dump that no drill has loaded, only the size is known. */
+export const hasMoreThanSize = ({ amounts }: Counted): boolean =>
+  Object.keys(amounts).some((kind) => kind !== 'bytes');
+
+/** Whether both have numbers of the same things. */
+export const isCountedAlike = (one: Counted, other: Counted): boolean =>
+  Object.keys(one.amounts).some((kind) => kind !== 'bytes' && kind in other.amounts);
 
 /** Whether it is a table in which TimescaleDB keeps a part of another one. Counts files and the history may list these. */
 export const isChunk = (name: string): boolean => name.includes('_timescaledb_internal.');

@@ -6,7 +6,14 @@ import type { Remembered } from '../trends/remembered.ts';
 import { isCovered } from '../trends/settle.ts';
 import { BECAUSE } from '../trends/wording/because.ts';
 import { DEFAULT_LIMIT, recoveryLimit } from '../../../drill/rto.ts';
-import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
+import {
+  type Accepted,
+  type Change,
+  type Contents,
+  type Counted,
+  hasMoreThanSize,
+  isCountedAlike,
+} from '../../../model/contents.ts';
 import { SMALLER } from '../../../formats/released-words.ts';
 import { pickItem } from '../../../sources/pick.ts';
 import type { StoredItem } from '../../../sources/store.ts';
@@ -25,8 +32,10 @@ import { countedServices } from './counted-services.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
+export { hasMoreThanSize, isCountedAlike };
+
 /** From then on, the rule knows what is usual. */
-const NIGHTS = 8;
+export const NIGHTS = 8;
 
 export interface Nights {
   /** The service or volume. */
@@ -94,7 +103,7 @@ export async function countNights(
     }
   }
   // Nobody knows which file of the backup a runbook has loaded into which server.
-  const [newest] = found.stored.map(({ item }) => item).toSorted((a, b) => +b.changedAt - +a.changedAt);
+  const newest = newestOf(found.stored)?.item;
   for (const { name } of countedServices(restored)) {
     const counted = servers.get(name);
     if (newest && counted) nights.push({ name, now: ofBackup(newest, counted), earlier: [] });
@@ -111,13 +120,11 @@ export async function countNights(
   });
 }
 
-/** Of a dump that no drill has loaded, only the size is known. */
-export const hasMoreThanSize = ({ amounts }: Contents): boolean =>
-  Object.keys(amounts).some((kind) => kind !== 'bytes');
+export const newestOf = (stored: readonly StoredTarget[]): StoredTarget | undefined =>
+  stored.toSorted((a, b) => +b.item.changedAt - +a.item.changedAt)[0];
 
-/** Whether both have numbers of the same things. */
-export const isCountedAlike = (one: Contents, other: Contents): boolean =>
-  Object.keys(one.amounts).some((kind) => kind !== 'bytes' && kind in other.amounts);
+/** Returns a backup of files with its entries. Of a tar, the store lists only the tar itself. */
+export const asListed = async (item: StoredItem): Promise<StoredItem> => (await item.asFolder?.()) ?? item;
 
 /** Returns the item, then the same of the backups before, newest first. @param known what drills have counted, the oldest first */
 async function listWithEarlier(
@@ -128,9 +135,6 @@ async function listWithEarlier(
   // Of a single file, there is nothing to list.
   if (mounted) return [item];
   const areFiles = target.kind === 'files';
-  // The store lists only the tar itself.
-  const asListed = async (one: StoredItem): Promise<StoredItem> =>
-    (areFiles ? await one.asFolder?.() : undefined) ?? one;
   // What was cut off in the last backup, too, is whole only in one before.
   const isCut = (one: Contents): boolean =>
     (one.losses ?? []).some((loss) => loss.name === SMALLER && !isAccepted(accepted, loss, one));
@@ -143,7 +147,7 @@ async function listWithEarlier(
   const isSlow = areFiles && (item.kind === 'file' || item.isSlow);
   const most = isSlow ? Number(known.length === 0) : Math.max(1, NIGHTS - known.length);
   if (most === 0) return [item];
-  const listed = await asListed(item);
+  const listed = areFiles ? await asListed(item) : item;
   const found = [listed];
   for await (const older of listed.earlier()) if (found.push(older) > most) break;
   return found;
@@ -179,7 +183,7 @@ export function doubtEdits(changes: readonly Change[], before: readonly Contents
   const isOpen = before.at(-1)?.losses?.some(({ name, isDoubt }) => name === SMALLER && isDoubt);
   return changes.map((one) =>
     one.name === SMALLER && one.isLoss && (before.length === 1 || isOpen)
-      ? { ...one, isDoubt: true, because: BECAUSE.shortHistory }
+      ? { ...one, isDoubt: true, because: BECAUSE.mayBeEdits }
       : one,
   );
 }
@@ -214,7 +218,7 @@ const PATIENCE = 30;
  * that would take longer than a recovery may. A database that is a file needs no server: up to a week of its backups is counted, while that takes
  * no longer than the restore did, or half a minute.
  */
-async function loadEarlier(
+export async function loadEarlier(
   restored: RestoredStacks,
   dumps: readonly EarlierDumps[],
   spare: () => Promise<RestoredStacks>,

@@ -1,5 +1,11 @@
 // Selects the changes that the report of a service or volume lists, and puts them in order.
-import type { Change, ChangeFact, Contents, Numbers } from '../../../model/contents.ts';
+import {
+  type Change,
+  type ChangeFact,
+  type Contents,
+  isCountedAlike,
+  type Numbers,
+} from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { findingOfChange, folderIn } from './change-finding.ts';
 import type { Compared } from './compared.ts';
@@ -23,7 +29,7 @@ export function describeChanges(
   changes: readonly Change[],
   accept: (name: string) => string,
 ): ListedChange[] {
-  const last = before.at(-1) ?? now;
+  const last = before.findLast((one) => isCountedAlike(one, now)) ?? before.at(-1) ?? now;
   const described = changes
     .filter((change) => change.isLoss || !isGenerated(change))
     .map((change) => ({

@@ -20,19 +20,24 @@ export function compareContents(
   before: readonly Contents[],
   now: Contents,
   accepted: readonly Accepted[] = [],
+  { hasUncounted = false }: { readonly hasUncounted?: boolean } = {},
 ): readonly Change[] {
   const known: Known[] = [];
   const earlier = before.filter(({ takenAt }) => takenAt < now.takenAt).toSorted(byAge);
   const [tonight = now, ...nights] = countTogether([now, ...earlier]);
   for (const one of nights) {
-    const losses = one.losses ?? findMissing(known, one, accepted).filter(({ isLoss }) => isLoss);
+    const losses = one.losses ?? findMissing(known, one, accepted, false).filter(staysOpen);
     const open = losses.filter((loss) => !isAccepted(accepted, loss, one, known.at(-1)));
     known.push({ ...one, missing: new Map(open.map((loss) => [keyOf(loss.kind, loss.name), loss])) });
   }
-  return findMissing(known, tonight, accepted)
+  return findMissing(known, tonight, accepted, hasUncounted)
     .filter(({ name }) => !isChunk(name))
     .sort(largestFirst);
 }
+
+/** Backups that no drill has judged are counted to learn what is usual, so the lesser falls between the first of them are no findings. */
+const staysOpen = ({ isLoss, hasShortHistory, isMajor }: Change): boolean =>
+  isLoss && (!hasShortHistory || isMajor === true);
 
 type Found = Pick<Change, 'kind' | 'name' | 'now'>;
 
@@ -60,12 +65,17 @@ export const isAccepted = (
 /** The tables in which Rails, Django, Flyway, Liquibase, Prisma and others list what has changed the schema. */
 const MIGRATIONS = /migration|schema_history|schema_version|changelog|goose_db_version/i;
 
-function findMissing(known: readonly Known[], now: Contents, accepted: readonly Accepted[]): Change[] {
+function findMissing(
+  known: readonly Known[],
+  now: Contents,
+  accepted: readonly Accepted[],
+  hasUncounted: boolean,
+): Change[] {
   const last = known.at(-1);
   if (!last) return [];
   const { changed, hashes } = findChanged(known, now);
   const amounts = (Object.keys(AMOUNTS) as AmountKind[]).flatMap((kind) =>
-    findFewer(kind, known, now, accepted),
+    findFewer(kind, known, now, accepted, hasUncounted),
   );
   const tables = amounts.filter(({ kind, now: left }) => kind === 'tables' && left === null);
   // What belongs to a table that is gone is not listed; nor are the bytes of a folder that lost files, or of a dump that lost rows.
@@ -110,6 +120,7 @@ function findFewer(
   known: readonly Known[],
   now: Contents,
   accepted: readonly Accepted[],
+  hasUncounted: boolean,
 ): Change[] {
   const numbers = now.amounts[kind];
   if (!numbers) return [];
@@ -121,12 +132,13 @@ function findFewer(
     const number = (change.now ?? 0) + goneWithFiles(kind, name, known.at(-1) ?? now, now);
     if (number >= before) return [];
     const own = accepted.filter((one) => one.kind === kind && one.name === name);
-    const fall = judgeFall(series, { at: now.takenAt, number }, own, isTable);
+    const fall = judgeFall(series, { at: now.takenAt, number }, { accepted: own, isTable, hasUncounted });
     // The floor counts files, not bytes: a single log or journal shrinks in ordinary use.
     const isSmall = kind === 'bytes' && name !== DUMP && (now.amounts.folders?.[name] ?? 0) <= FEW;
     if (!fall || (isSmall && !fall.isRed && series.missing.length === 0)) return [];
-    const doubt = { isDoubt: true, because: fall.cause } as const;
-    return [{ ...change, ...(fall.isMajor && !isSmall && { isMajor: true }), ...(!fall.isRed && doubt) }];
+    const { isRed, isMajor, cause, ...marks } = fall;
+    const doubt = { isDoubt: true, because: cause } as const;
+    return [{ ...change, ...marks, ...(isMajor && !isSmall && { isMajor }), ...(!isRed && doubt) }];
   });
 }
 

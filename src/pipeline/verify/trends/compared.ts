@@ -8,6 +8,8 @@ export interface Compared {
   readonly now: Contents;
   /** Oldest first. */
   readonly before: readonly Contents[];
+  /** Whether `before` is short, although the repository has more backups. Default false. */
+  readonly hasUncounted?: boolean;
   readonly accepted: readonly Accepted[];
   /** From a manifest or a `*.counts` file. */
   readonly production: Production | undefined;

@@ -1,6 +1,12 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
 import type { Observation } from '../../../model/check.ts';
-import type { Accepted, Change, Contents, Counted } from '../../../model/contents.ts';
+import {
+  type Accepted,
+  type Change,
+  type Contents,
+  type Counted,
+  isCountedAlike,
+} from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notChecked, observed, unproven } from '../../../model/observation.ts';
 import { matchesPattern } from './accepted.ts';
@@ -20,8 +26,9 @@ export function observeChanges(
   changes: readonly Change[],
   notes: readonly Finding[] = [],
 ): Observation {
-  const { of, before, production } = compared;
-  const last = before.at(-1)?.takenAt;
+  const { of, now, before, production } = compared;
+  const counted = before.filter((one) => isCountedAlike(one, now));
+  const last = (counted.at(-1) ?? before.at(-1))?.takenAt;
   if (last === undefined && !production && changes.length === 0)
     return notChecked(found('no-earlier-counts'));
   const comparable = countComparable(compared, changes);
@@ -35,11 +42,15 @@ export function observeChanges(
     isLoss || command === undefined ? [] : { ...finding, is: 'doubt' as const, accept: command },
   );
   const remarks = listed.flatMap(({ finding, accept: command }) => (command === undefined ? finding : []));
+  const backups = before.filter(
+    (one) => counted.includes(one) || (now.amounts.bytes && one.amounts.bytes),
+  ).length;
   const comparison = {
     of,
     production: production !== undefined,
-    backups: before.length,
-    last: last ?? null,
+    backups,
+    counted: counted.length,
+    last: backups === 0 ? null : (last ?? null),
     changes: listed.map(({ finding, ...fact }) => ({ text: finding.text, ...fact })),
   };
   const beside = { comparison, findings: doubts, remarks };
@@ -112,7 +123,7 @@ export function listChanges(compared: Compared): Change[] {
   const missing = shortfalls.filter(
     (one) => !inManifest.includes(one.kind) && !own.some((consent) => coversShortfall(consent, one, before)),
   );
-  const fallen = compareContents(before, now, own).filter((change) => !has(missing, change));
+  const fallen = compareContents(before, now, own, compared).filter((change) => !has(missing, change));
   /** A shortfall stands for the fall, unless production's number is an estimate, or has halved as well. */
   const isReported = (change: Change): boolean =>
     shortfalls.some(

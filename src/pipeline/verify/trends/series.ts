@@ -1,6 +1,6 @@
 // What one number was in the backups before, such as the rows of a table, and whether tonight's number is a loss.
 import { allowsDouble } from '../../../formats/wide-acceptances.ts';
-import type { Accepted, AmountKind, Contents, Loss } from '../../../model/contents.ts';
+import type { Accepted, AmountKind, Change, Contents, Loss } from '../../../model/contents.ts';
 import { BECAUSE } from './wording/because.ts';
 
 export interface Known extends Contents {
@@ -56,19 +56,31 @@ const DAY = 86_400_000;
 const msBetween = (from: string, to: string): number => Date.parse(to) - Date.parse(from);
 /** A week of backups has seen a weekend. Before that, nobody knows whether something only ever grows. */
 export const KNOWN_AFTER = 7;
-/** So many rows or files come and go anywhere. */
+/** So many rows or files come and go anywhere, but a table that has never lost a row does not lose its last one. */
 export const FEW = 5;
 
-/**
- * Judges a number that is below the last usual one. Returns undefined if the fall is ordinary.
- * @param accepted the acceptances of this name @param isTable a table that grows fast may be a log, which is cleaned up; pictures are kept
- */
+interface FallOptions {
+  /** The acceptances of this name. */
+  readonly accepted: readonly Accepted[];
+  /** A table that grows fast may be a log, which is cleaned up. Pictures are kept. */
+  readonly isTable: boolean;
+  /** Whether the repository has earlier backups that would lengthen the series, but were not counted. */
+  readonly hasUncounted: boolean;
+}
+
+interface Fall extends Pick<Change, 'isEmptied' | 'hasShortHistory'> {
+  readonly isRed: boolean;
+  readonly isMajor: boolean;
+  /** Why it is only a doubt, unless it is red. */
+  readonly cause: string;
+}
+
+/** Judges a number that is below the last usual one. Returns undefined if the fall is ordinary. */
 export function judgeFall(
   { usual, missing }: Series,
   now: Night,
-  accepted: readonly Accepted[],
-  isTable: boolean,
-) {
+  { accepted, isTable, hasUncounted }: FallOptions,
+): Fall | undefined {
   const [first, last, fell] = [usual[0], usual.at(-1), missing[0] ?? now] as [Night, Night, Night];
   const [had, left, numbers] = [last.number, now.number, usual.map(({ number }) => number)];
   const isDecimated = left * 10 <= had;
@@ -87,19 +99,31 @@ export function judgeFall(
   const few = had - Math.max(had * 0.05, FEW) * nights;
   const asBefore = Math.max(had * (1 - 2 * Math.max(0, ...drops.filter((drop) => drop < 1))), lowest / 2);
   const isAllowed = accepted.some((one) => allowsDouble(one, had, left));
-  const isUnusual = !isAllowed && left < Math.min(few, asBefore);
+  const hasNeverFallen = stepsOf(numbers).every((step) => step >= 0);
+  // Rows that only the last of several backups had were passing through, as in a queue.
+  const isEmptied = isTable && left === 0 && hasNeverFallen && numbers.at(-2) !== 0 && !isAllowed;
+  const isUnusual = isEmptied || (!isAllowed && left < Math.min(few, asBefore));
   // What is missing is not back with a few more.
   const isOpen = missing.some(({ number }) => left <= (isUnusual && !refills ? 2 * number : number));
   const isHalved = ({ number }: Night): boolean => number * 2 < had && had - number > FEW;
   const isMajor = !refills && !isAllowed && (isHalved(now) || (isOpen && isHalved(fell)));
-  const judged = (isRed: boolean, cause: string, isSuspect = false) =>
-    isRed || isMajor || isOpen || isSuspect ? { isRed, isMajor, cause } : undefined;
+  const judged = (isRed: boolean, cause: string, isSuspect = false): Fall | undefined =>
+    isRed || isMajor || isOpen || isSuspect || isEmptied
+      ? { isRed, isMajor, cause, ...(isEmptied && { isEmptied }) }
+      : undefined;
 
   const zeros = numbers.filter((one) => one === 0).length;
   if (drops.filter((drop) => drop === 1).length > 1 || zeros * 3 >= numbers.length)
     return judged(false, BECAUSE.varies);
-  if (numbers.length < KNOWN_AFTER) return judged(isDecimated && had - left > FEW, BECAUSE.shortHistory);
-  if (!isTable || had <= lowest * (1 + ms / DAY / 60)) return judged(isUnusual, BECAUSE.varies);
+  const growsSlowly = had <= lowest * (1 + ms / DAY / 60);
+  if (numbers.length < KNOWN_AFTER) {
+    // Once all backups are counted, they have to decide: otherwise sessions and caches would raise alarms all through the first week.
+    const isUnlikeThem = hasNeverFallen && (left * 3 < had * 2 || (growsSlowly && numbers.length > 1));
+    const isSuspect = isUnusual && (hasUncounted || isUnlikeThem);
+    const fall = judged(isDecimated && had - left > FEW, BECAUSE.shortHistory(numbers.length), isSuspect);
+    return fall && !fall.isRed ? { ...fall, hasShortHistory: true } : fall;
+  }
+  if (!isTable || growsSlowly) return judged(isUnusual, BECAUSE.varies);
   // Clean-up jobs often run when a month begins. That lowers red to a doubt: only the history can make it green.
   const isSameMonth = fell.at.slice(0, 7) === last.at.slice(0, 7);
   return judged(isDecimated && isSameMonth, BECAUSE.growsFast, isUnusual && !refills);

@@ -18,6 +18,9 @@ export function settleChanges(changes: readonly Change[], compared: Compared): C
     const because = production && explainByProduction(change, production, compared);
     if (because === undefined)
       return has(deletions, change) ? { ...change, isDoubt: true, because: BECAUSE.wentTogether } : change;
+    // The comparison with production lets a table drain if the server has counted deletions.
+    if (change.isEmptied && (production?.amounts.tables?.[change.name] ?? 0) > 0)
+      return { ...change, isDoubt: true, because: BECAUSE.notEmptyInProduction };
     // It may be an accident, and the backups that still have the data will expire.
     return change.isMajor && change.name !== DUMP && !turnsOver(change, compared)
       ? { ...change, isDoubt: true, because: BECAUSE.lostInProduction }

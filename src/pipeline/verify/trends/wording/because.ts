@@ -1,4 +1,5 @@
 // What stands in brackets after a change: its reason, its likely cause, or more detail about a loss.
+import { count } from '../../../../support/count.ts';
 
 export const BECAUSE = {
   accepted: (reason: string): string => `accepted: ${reason}`,
@@ -10,11 +11,14 @@ export const BECAUSE = {
   // These are likely causes of a loss. They make it a doubt.
   mayBeMigration: 'perhaps a migration: an image or the schema changed at the same time',
   varies: 'its number varies, but it has not been refilled after such a fall',
-  shortHistory: 'too few earlier backups show whether that is usual',
+  shortHistory: (backups: number): string =>
+    `it was counted in only ${count(backups, 'earlier backup')}, too few to show whether that is usual`,
+  mayBeEdits: 'too few earlier backups show whether that is usual',
   growsFast: 'perhaps a clean-up job: it grows like a log',
   wentTogether: 'perhaps a deletion: about as many rows went as files',
   stillOpen: 'an earlier drill could not decide this either',
   lostInProduction: 'production has lost it too',
+  notEmptyInProduction: 'production had rows when it was counted',
   unconfirmedEstimate: "production's number is an estimate, and no earlier backup confirms the lower count",
   namedLikeQueue: 'its name suggests a queue or a cache',
 

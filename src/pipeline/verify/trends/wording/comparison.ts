@@ -31,18 +31,25 @@ export const DOES_NOT_PROVE =
 interface Basis {
   readonly production: boolean;
   readonly backups: number;
-  /** When the last of them was made. */
+  /** Of the others, only the size was compared. */
+  readonly counted: number;
+  /** When the last counted one was made. */
   readonly last: string | null;
 }
 
 /** @param options.isFurther whether the comparison with production reports a loss */
 export function describeNoLoss(
-  { production, backups, last }: Basis,
+  { production, backups, counted, last }: Basis,
   { isFurther }: { readonly isFurther: boolean },
 ): string {
   const others = [
     ...(production ? ['what production counted'] : []),
-    ...(last === null ? [] : [`${count(backups, 'backup')} before, the last of ${last.slice(0, 10)}`]),
+    ...(last === null || counted === 0
+      ? []
+      : [`${count(counted, 'backup')} before, the last of ${last.slice(0, 10)}`]),
+    ...(backups > counted
+      ? [`only the size of ${count(backups - counted, counted > 0 ? 'older dump' : 'earlier dump')}`]
+      : []),
   ];
   return `no ${isFurther ? 'further ' : ''}loss, compared with ${others.join(' and ')}`;
 }

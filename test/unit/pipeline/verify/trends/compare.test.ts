@@ -64,12 +64,64 @@ test('what only ever grew may not shrink, except for a few rows', () => {
 test.for([
   ['inconclusive', [60_000, 7000]],
   ['red', [1000, 1010, 90]],
-  ['green', [1000, 1010, 600]],
   ['green', [5, 2]],
-  ['green', [5, 0]],
   ['inconclusive', [9, 3]],
 ] as const)('a short history excuses no loss of over half above the floor: %s for %j', ([verdict, rows]) => {
   expect(verdictOf(orders(...rows))).toBe(verdict);
+});
+
+test.for([
+  ['inconclusive', [6000, 3100]],
+  ['inconclusive', [5980, 5990, 6000, 5000]],
+  ['inconclusive', [6000, 3100, 3110]],
+  ['green', [6000, 3100, 6010]],
+  ['green', [5990, 6000, 5800]],
+  ['green', [900, 700]],
+  ['green', [900, 700, 950, 550]],
+] as const)(
+  'all backups of a short history excuse a fall only if they are not steady: %s for %j',
+  ([verdict, rows]) => {
+    expect(verdictOf(orders(...rows))).toBe(verdict);
+  },
+);
+
+test('a short history excuses no unusual fall while other backups are uncounted, and the doubt has its length', () => {
+  const fallTo = (rows: number) =>
+    compareContents(orders(900), tables(2, { orders: rows }), [], { hasUncounted: true });
+  expect(fallTo(700)).toMatchObject([{ isLoss: true, isDoubt: true, because: BECAUSE.shortHistory(1) }]);
+  expect(fallTo(880)).toEqual([]);
+});
+
+test('a fall between the first backups that no drill has judged only shows what is usual', () => {
+  expect(lossesOf(orders(900, 550, 700, 600, 800, 650, 750, 700, 620))).toEqual([]);
+});
+
+test.for([
+  ['red', [4, 4, 4, 4, 4, 4, 4, 0]],
+  ['red', [1, 1, 1, 1, 1, 1, 1, 0, 0]],
+  ['red', [1, 1, 2, 2, 3, 4, 4, 0]],
+  ['red', [4, 4, 4, 4, 4, 4, 4, 0, 4, 0]],
+  ['inconclusive', [4, 0]],
+  ['inconclusive', [4, 0, 0]],
+  ['inconclusive', [0, 0, 0, 2, 2, 0]],
+  ['green', [4, 4, 4, 4, 4, 4, 4, 0, 4]],
+  ['green', [4, 4, 4, 4, 4, 4, 4, 1]],
+  ['green', [3, 1, 4, 2, 2, 3, 1, 0]],
+  ['green', [0, 0, 0, 2, 0]],
+] as const)(
+  'a table that has never lost a row may not be empty, however small: %s for %j',
+  ([verdict, rows]) => {
+    expect(verdictOf(orders(...rows))).toBe(verdict);
+  },
+);
+
+test('an emptied small table can be accepted, and a small directory may be emptied', () => {
+  const consent = {
+    ...accept({ kind: 'tables', name: 'orders', before: 4, now: 0 }, 3),
+    once: true,
+  } as const;
+  expect(verdictOf(orders(4, 4, 0, 0), [consent])).toBe('green');
+  expect(verdictOf([...ten((index) => folders(index + 1, { tmp: 4 })), folders(11, {})])).toBe('green');
 });
 
 test.for([

@@ -28,6 +28,18 @@ function judge(now: Contents, more: Partial<Compared> = {}) {
   return observeChanges((name) => acceptCommand('shop', name), compared, listChanges(compared));
 }
 
+test('only backups with row counts are said to be counted, and the changes are those since the last of them', () => {
+  const size = { amounts: { bytes: { '/dump': 9000 } } };
+  const before = [night(8, {}, size), night(9, { orders: 1520 }), night(10, {}, size)];
+  const now = night(11, { orders: 1644 });
+  expect(judge(now, { before })).toMatchObject({
+    comparison: { backups: 1, counted: 1, last: before[1]?.takenAt },
+    reasons: [{ code: 'table-grew', params: { before: 1520, now: 1644 } }],
+  });
+  const withSize = { ...now, amounts: { ...now.amounts, ...size.amounts } };
+  expect(judge(withSize, { before })).toMatchObject({ comparison: { backups: 3, counted: 1 } });
+});
+
 test('a loss names the table, both numbers, both dates, and the command that accepts it', () => {
   const observed = judge(night(11, { orders: 20_010, items: 0 }));
   expect(observed).toMatchObject({

@@ -28,6 +28,22 @@ const comparing = (before: readonly Contents[], now: Contents, amounts?: Amounts
 const lossesOf = (compared: Compared): string[] =>
   listChanges(compared).flatMap(({ name, isLoss }) => (isLoss ? name : []));
 
+describe('a small table that is empty', () => {
+  const before = history(() => ({ tables: { users: 4 } }));
+  const now = night(11, { tables: { users: 0 } });
+
+  test('is no loss if it is empty in production too', () => {
+    expect(lossesOf(comparing(before, now, { tables: { users: 0 } }))).toEqual([]);
+  });
+
+  test('is a doubt if production had rows, also if the server has counted as many deletions', () => {
+    const production = { amounts: { tables: { users: 4 } }, flaws: {}, tables: { users: { deleted: 9 } } };
+    expect(listChanges({ ...comparing(before, now), production, inManifest: ['tables'] })).toMatchObject([
+      { name: 'users', isLoss: true, isDoubt: true },
+    ]);
+  });
+});
+
 describe('a table that production has purged', () => {
   const growing = history((day) => ({ tables: { orders: 1000 + day } }));
   const left = (orders: number, before = growing, day = 11) =>
