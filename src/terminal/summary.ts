@@ -149,9 +149,9 @@ const formatReason = (report: Report): string =>
 function formatChanges(report: Report): string[] {
   const changes = buildChanges(report);
   if (changes?.since === undefined) return [];
-  const { basis, since, rows, more } = changes;
+  const { basis, since, rows, more, unchanged } = changes;
   return [
-    `  compared with ${basis}; ${rows.length === 0 ? `no row or file count has changed since ${since}` : `changes since ${since}:`}`,
+    `  compared with ${basis}; ${rows.length === 0 ? `${unchanged} since ${since}` : `changes since ${since}:`}`,
     ...rows.map(({ text }) => `    ${text}`),
     ...(more ? [`    ${more}`] : []),
   ];

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { advised } from '../../../support/findings.ts';
 import { buildChanges } from '../../../../src/pipeline/report/view/drill/changes-view.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
+import type { Comparison } from '../../../../src/model/contents.ts';
 import type { ProductionFact } from '../../../../src/model/production.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
 import { renderReport } from '../../../../src/pipeline/report/html.ts';
@@ -155,4 +156,27 @@ test('does not say that no count has changed if files are assumed to have been d
     buildChanges(reportOf([hasAll('uploads', true), matches('uploads', more)]));
   expect(changesWith({})).toMatchObject({ rows: [] });
   expect(changesWith({ reasons: [deleted] })).toBeNull();
+});
+
+const compared = (subject: string, more: Partial<Comparison>): Part => ({
+  kind: 'has-all',
+  subject,
+  comparison: { of: subject, production: false, backups: 0, last: null, changes: [], ...more },
+});
+const EARLIER = { backups: 8, counted: 8, last: '2026-12-21T02:00:00.000Z' };
+
+test('says that no count has changed only of what an earlier backup shows it for', () => {
+  const db = compared('db', { production: true });
+  for (const output of outputsOf(reportOf([db]))) expect(output).not.toContain('no row or file count');
+  for (const output of outputsOf(reportOf([db, compared('uploads', EARLIER)])))
+    expect(output).toContain('no row or file count (uploads) has changed');
+  for (const output of outputsOf(reportOf([compared('db', EARLIER), compared('uploads', EARLIER)])))
+    expect(output).toContain('no row or file count has changed');
+});
+
+test('says how many earlier backups were counted of each database and volume', () => {
+  const checks = [compared('db', { ...EARLIER, counted: 1 }), compared('uploads', EARLIER)];
+  expect(buildChanges(reportOf(checks))?.basis).toBe(
+    '1 earlier backup, plus only the size of 7 more (db) and 8 earlier backups (uploads)',
+  );
 });
