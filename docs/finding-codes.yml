@@ -644,6 +644,14 @@ dump-roles-created:
         - authenticated
     text: "the dump names roles that it does not create, so the drill created them without login: anon, authenticated"
     advice: Create these roles before a real restore, or back them up with the dump
+dump-unchanged:
+  - subject: db
+    params:
+      since: 2026-12-14
+      date: 2026-12-21
+    text: "db: the dump of 2026-12-21 has no date in it, and has been byte for byte the same since 2026-12-14 or earlier"
+    cause: the dump job has stopped, and another job copies its last dump
+    advice: Check the log of the job that writes the dump. If it runs, and nobody writes to this database, accept the dump as idle
 earlier-backup-in-pieces:
   - subject: uploads
     params:
@@ -1709,6 +1717,8 @@ no-earlier-backup:
     advice: "Keep several backups: put the date in their names, or use `rsync --link-dest`, restic or borg. If the storage keeps versions itself, add `{ name: noticed-late, skip: <reason> }` to `disaster`"
 no-earlier-counts:
   - text: the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet
+no-earlier-dump:
+  - text: there is no dump of an earlier day to compare with
 no-file-read-in-time:
   - text: no file could be read within the time budget
 no-file-references:

@@ -160,6 +160,7 @@ export type CheckKind =
   | 'commits-survive'
   | 'works-as-before'
   | 'backup-recent'
+  | 'dump-renewed'
   | 'files-arrived'
   | 'dump-loaded'
   | 'dump-without-warning'

@@ -227,6 +227,14 @@ async function idleTool(): Promise<string> {
   );
 }
 
+/** The dump job has stopped, and another one copies its last dump under a new date. */
+async function copied(): Promise<string> {
+  const dump = dumpOfShop();
+  for (const days of [8, 0])
+    await shop.write(`srv/copied/shop-${daysAgo(days).toISOString().slice(0, 10)}.sql`, dump, daysAgo(days));
+  return drillOf('copied', { db }, { restore: { db: { postgres: '/shop-*.sql' } }, expect: [ORDERS] });
+}
+
 const failingTool = (): Promise<string> =>
   drillOf(
     'failing',
@@ -526,6 +534,13 @@ const CONTROLS: readonly Control[] = [
     'unproven',
     { code: 'backup-overdue' },
   ],
+  [
+    'dump-renewed',
+    'copied',
+    'the dump is a copy of that of eight days before',
+    'unproven',
+    { code: 'dump-unchanged' },
+  ],
   ['dump-loaded', 'hollow', 'the dump has a table and no row', 'fail', { code: 'dump-has-no-rows' }],
   [
     'dump-without-warning',
@@ -723,6 +738,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
       hollow: await hollow(),
       lacking: await lacking(),
       tool: await idleTool(),
+      copied: await copied(),
       runbook: await byRunbook(),
       typescript: await inTypeScript(),
       slow: await inParts(),

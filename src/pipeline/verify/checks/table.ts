@@ -8,6 +8,7 @@ import { checksOfAnswers, checksOfRestore } from './checks.ts';
 import { databasesHaveRows } from './copied-databases.ts';
 import { storesHaveData } from './counted-stores.ts';
 import { databasesAreIntact } from './database-integrity.ts';
+import { dumpsAreRenewed } from './dump-renewed.ts';
 import { everyPlaceHasEntry } from './every-place.ts';
 import { filesCanBeUsed } from './file-access.ts';
 import { filesSurvive } from './files-survive.ts';
@@ -82,6 +83,13 @@ export const CHECKS: readonly CheckRow[] = [
       typescript:
         'the drill already compares its RPA with the RPO, and the RPA is never less than the age of the backup',
     },
+  },
+  {
+    kind: 'dump-renewed',
+    stage: 'data',
+    make: dumpsAreRenewed,
+    rule: ['pipeline/verify/checks/dump-renewed.ts', 'pipeline/locate/same-dump.ts'],
+    except: { job: 'the drill runs the job itself, and looks for its markers in the dump' },
   },
   {
     kind: 'files-arrived',

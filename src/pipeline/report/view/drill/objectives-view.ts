@@ -1,10 +1,15 @@
 // Objectives and measurements, as figures and as gauges.
 import { formatRpa } from '../../../../drill/writes/data-loss.ts';
 import { listObjectives } from '../../../../drill/verdict/verdict.ts';
-import { countStatus, countSuffix, formatPassed } from '../../check-status.ts';
+import { isOfKind } from '../../../../model/check.ts';
+import { countStatus, countSuffix, formatPassed, isRequiredButUnproven } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { formatGap } from './availability-view.ts';
 import { cssPercent, formatInteger, formatObjective, formatTime, NOT_MEASURED } from '../format.ts';
+
+/** Whether a dump may be much older than its date, so that nothing shows that the RPO is met. */
+export const isAgeInDoubt = ({ checks }: Report): boolean =>
+  checks.some((check) => isOfKind(check, 'dump-renewed') && isRequiredButUnproven(check));
 
 export function buildFigures(report: Report) {
   const { objectives, drillObjectives: own = objectives, actual, availability, checks, stored } = report;
@@ -24,6 +29,7 @@ export function buildFigures(report: Report) {
         `RPO ${formatObjective(rpo, own.rpoSeconds)}`,
       ),
       ...gauge(rpa, rpo, missed.includes('RPO')),
+      ...(isAgeInDoubt(report) && !missed.includes('RPO') && { state: '' }),
     },
     !stored &&
       figure(

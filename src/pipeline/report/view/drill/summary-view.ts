@@ -29,6 +29,7 @@ import {
   listWarnings,
   type Notice,
 } from './notices-view.ts';
+import { isAgeInDoubt } from './objectives-view.ts';
 
 interface Fact {
   readonly label: string;
@@ -119,7 +120,8 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
   if (!set) return { notes: [`no objective (${name}) is set`] };
   const isPartial = name === 'RTO' && (report.stored?.parts ?? []).some(({ estimate }) => estimate);
   const met = isPartial ? ': met by this partial restore' : ': met';
-  const state = set.measured === null ? '' : set.isMissed ? ': missed' : met;
+  const isInDoubt = name === 'RPO' && isAgeInDoubt(report);
+  const state = set.measured === null ? '' : set.isMissed ? ': missed' : isInDoubt ? ': not proven' : met;
   return {
     notes: [`objective (${name}) ${formatObjective(objectives[field], own[field])}${state}`],
     isMissed: set.isMissed,
