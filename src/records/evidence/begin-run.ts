@@ -15,6 +15,7 @@ import { keyedDigest } from '../../support/keyed-digest.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { digestOfLists } from './digest-of-lists.ts';
+import { nameOfRule } from './format/duration.ts';
 import { FILES_HERE, PLAN_FILE, PLAN_TOKEN_FILE } from './format/files.ts';
 import { canonicalJson } from './format/json.ts';
 import type { SigningKey } from './format/keys.ts';
@@ -89,6 +90,7 @@ export async function beginRun(request: BeginRequest) {
       lists: await digestOfLists(reports, plan.drills),
       ...(Object.keys(formerly).length > 0 && { formerly }),
       ...(plan.facts?.retention && { keep: plan.facts.retention.keep }),
+      rules: plan.facts?.frequency?.map(nameOfRule) ?? [],
       // A machine may have several checkouts.
       files: ledgerOnBranch ? (trigger.url ?? `${hostname()}:${resolve(reports)}`) : FILES_HERE,
     },

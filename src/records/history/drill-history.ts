@@ -14,6 +14,9 @@ export interface DrillHistory {
   readonly recoveries: Occurrence[];
   /** When the last runs with it began, UTC, newest first. */
   readonly starts: string[];
+  /** When the oldest run with it began that was read, UTC. Of a drill without a recovery, all runs are read. */
+  firstStart?: string;
+  readonly startOfRule: History['startOfRule'];
 }
 
 /**
@@ -26,9 +29,10 @@ export function collectDrills(
   samples = DEFAULT_SAMPLES,
   required: readonly string[] = [],
 ): DrillHistory[] {
+  const { startOfRule } = history;
   const names = [...new Set([...history.drillNames, ...required])].sort();
   const drills = new Map(
-    names.map((drill): [string, DrillHistory] => [drill, { drill, recoveries: [], starts: [] }]),
+    names.map((drill): [string, DrillHistory] => [drill, { drill, recoveries: [], starts: [], startOfRule }]),
   );
   for (const run of history.runs().filter(counts)) {
     const isKnown = ({ last, recoveries, starts }: DrillHistory): boolean =>
@@ -38,18 +42,23 @@ export function collectDrills(
       const isPlanned = run.planned.includes(drill.drill);
       // A run that could not even record its plan may have had any drill.
       if (!drill.last && (isPlanned || run.planned.length === 0)) drill.unended ??= run;
-      if (isPlanned && drill.starts.length < STARTS) drill.starts.push(run.startedAt);
+      if (isPlanned) addStart(drill, run);
     }
     for (const result of run.drills) {
       const drill = drills.get(result.drill);
       if (!drill || result.earlier) continue;
       drill.last ??= { run, result };
-      if (drill.starts.length < STARTS) drill.starts.push(run.startedAt);
+      addStart(drill, run);
       if (result.verdict === 'recovered' && drill.recoveries.length < samples)
         drill.recoveries.push({ run, result });
     }
   }
   return [...drills.values()];
+}
+
+function addStart(drill: DrillHistory, { startedAt }: PastRun): void {
+  drill.firstStart = startedAt;
+  if (drill.starts.length < STARTS) drill.starts.push(startedAt);
 }
 
 export type LastResults = ReadonlyMap<string, Occurrence>;

@@ -7,6 +7,7 @@ import type { EndEntry, LedgerEntry, MergeEntry, StartEntry } from '../evidence/
 import { laterName, listRenames } from '../evidence/format/renames.ts';
 import { NOTHING_STARTED } from '../../formats/released-words.ts';
 import { findBreaks, parseEntry, parseLedger, readLedgerText, wholeLines } from './ledger.ts';
+import { dateRules } from './rule-start.ts';
 import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
 import { isVisible, ownerIsAlive } from '../../support/owner.ts';
@@ -19,7 +20,7 @@ export type History = Awaited<ReturnType<typeof readHistory>>;
 export async function readHistory(reports: string, ledger?: string) {
   const text = ledger ?? (await readLedgerText(reports));
   const damaged = new Set(await findBreaks(reports, text));
-  const recorded = await listRuns(text, damaged, reports);
+  const { recorded, starts } = await listRuns(text, damaged, reports);
   const older = await readOlderRuns(reports, new Set(recorded.map(({ directory }) => directory)));
   const all = [...recorded, ...older.map(known)].sort((a, b) => b.startedAt.localeCompare(a.startedAt));
   return {
@@ -29,6 +30,8 @@ export async function readHistory(reports: string, ledger?: string) {
     runs: () => Iterator.from(all).map(({ describe }) => describe()),
     /** Names of all drills that a run was ever started with, or has a result of. */
     drillNames: new Set(all.flatMap(({ planned }) => planned)),
+    /** Returns since when the `frequency` rule of this name applies, in ms since 1970. */
+    startOfRule: dateRules(reports, starts, all.at(-1)?.startedAt),
     /** Numbers of lines of the ledger that were changed, or can't be read. */
     damaged,
   };
@@ -39,7 +42,7 @@ const END = /"event":"end",.*"run":"([^"]*)"/;
 const NOT_RECOVERED = /"verdict":"(?!recovered")/;
 
 /**
- * Returns the runs, but not in the order of their starts: of two that start together, the later one in the ledger comes first.
+ * Returns the `start` entries, and the runs, but not in the order of their starts: of two that start together, the later one in the ledger comes first.
  * @param ledger its text
  * @param damaged gets the numbers, counted from 1, of lines that are not entries, as soon as they are parsed
  * @param reports the directory of the runs
@@ -158,7 +161,7 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     const isOnly = entry.event === 'removed' && !withStart.has(entry.run);
     return isOnly && isWithdrawn(entry.directory) ? describeUnended(entry, 'withdrawn') : [];
   });
-  return [
+  const recorded = [
     ...started.map((start) => ({
       directory: start.directory,
       startedAt: start.at,
@@ -167,6 +170,7 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     })),
     ...others.map(known),
   ].reverse();
+  return { recorded, starts: started };
 }
 
 /** Returns by run the ends that only their artifacts have. What reads statements takes long to load, and is seldom needed. */

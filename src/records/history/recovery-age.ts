@@ -1,7 +1,8 @@
-// How old the last recovery of a drill is, against how often evidence.yml wants one. It counts from the start of one run to the start of
-// another, so that a rule of 26 hours leaves a night two hours to start late, however long drills take.
-import { parseDuration } from '../evidence/format/duration.ts';
-import { countedTime, isPaused, type Pause } from '../evidence/format/pauses.ts';
+// How old the last recovery of a drill is, and when the next one is due.
+import { listIntervalStarts } from '../evidence/format/due.ts';
+import { nameOfRule, parseDuration } from '../evidence/format/duration.ts';
+import type { Frequency } from '../evidence/format/facts.ts';
+import { endOfCounted, type Pause } from '../evidence/format/pauses.ts';
 import { roundToThousandths } from '../../support/clock.ts';
 import type { DrillHistory } from './drill-history.ts';
 import { usualInterval } from './usual-interval.ts';
@@ -14,33 +15,45 @@ export const rulesFor = <R extends { readonly tag: string } | { readonly drill: 
 ): R[] => rules.filter((rule) => ('tag' in rule ? tags.includes(rule.tag) : rule.drill === drill));
 
 /**
- * @param rules about the drill: the shortest counts; without any, it has to run as often as usual
+ * @param rules about the drill; without any, it has to run as often as usual
  * @param now UTC
  * @param pauses of evidence.yml: that time does not count
  */
 export function judgeAge(
-  { drill, recoveries: [last], starts }: DrillHistory,
-  rules: readonly { readonly every: string }[],
+  history: DrillHistory,
+  rules: readonly Frequency[],
   now: string,
   pauses: readonly Pause[] = [],
 ) {
+  const { drill, recoveries, starts } = history;
+  const [last] = recoveries;
   const to = Date.parse(now);
-  const ageOf = (at: string): number => Math.max(0, to - Date.parse(at)) / 1000;
-  /** How long nothing happened that should have. */
-  const waited = (at: string | undefined): number => {
-    if (at === undefined) return isPaused(pauses, drill, to) ? 0 : Infinity;
-    return countedTime(pauses, drill, { from: Date.parse(at), to }) / 1000;
-  };
   const usual = rules.length === 0 ? usualInterval(starts) : undefined;
-  const required = usual ?? Math.min(...rules.map(({ every }) => parseDuration(every)));
+  const intervals =
+    usual === undefined
+      ? rules.map((rule) => ({ from: findIntervalStart(history, rule), seconds: parseDuration(rule.every) }))
+      : [{ from: Date.parse(starts[0] ?? ''), seconds: usual }];
+  const required = Math.min(...intervals.map(({ seconds }) => seconds));
+  const due = Math.min(
+    ...intervals.map(({ from, seconds }) => endOfCounted(pauses, drill, from, seconds * 1000)),
+  );
   return {
-    /** Since the last recovery; null if there is none. */
-    ageSeconds: last ? roundToThousandths(ageOf(last.run.startedAt)) : null,
-    /** How old it may be; null if nothing is required. */
+    /** Since the start of the last run in which it recovered; null if there is none. */
+    ageSeconds: last ? roundToThousandths(Math.max(0, to - Date.parse(last.run.startedAt)) / 1000) : null,
+    /** The shortest interval that applies; null if nothing is required. */
     requiredSeconds: required === Infinity ? null : required,
     /** Whether no rule says so: then its last run may be as old, whatever that found. */
     isUsual: usual !== undefined,
-    /** Also if a recovery is required, and there is none. */
-    overdue: waited(usual === undefined ? last?.run.startedAt : starts[0]) > required,
+    /** When it becomes overdue, or became so, UTC; null if nothing is due. */
+    dueBy: due === Infinity ? null : new Date(due).toISOString(),
+    overdue: to > due,
   };
+}
+
+/** @returns ms since 1970 */
+function findIntervalStart({ recoveries, firstStart, startOfRule }: DrillHistory, rule: Frequency): number {
+  const ends = recoveries.map(({ run }) => Date.parse(run.endedAt ?? run.startedAt));
+  const start = { since: startOfRule(nameOfRule(rule)), perhapsSince: null };
+  const begins = 'tag' in rule && firstStart !== undefined ? Date.parse(firstStart) : -Infinity;
+  return Math.max(...listIntervalStarts(ends, start, begins));
 }

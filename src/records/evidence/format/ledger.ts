@@ -92,6 +92,8 @@ export const StartEntry = z.object({
   formerly: z.record(z.string(), z.string()).optional().describe('by drill: its name in earlier runs'),
   lists,
   keep: z.string().optional().describe('how long evidence.yml promised to keep the files, e.g. 400d'),
+  /** Lines from before 0.6.0 don't say. */
+  rules: z.array(z.string()).optional().describe('the `frequency` rules of evidence.yml, e.g. tag nightly'),
   /** Where the files of the run stay: `here`, next to the ledger; for a ledger on a branch the CI job or the machine. */
   files: z.string().optional(),
   onlyHarmless,

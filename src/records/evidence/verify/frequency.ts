@@ -1,5 +1,6 @@
 // Compares the recoveries in the ledger with the `frequency` rules of evidence.yml, for point 8 and for the page of a period. A recovery
 // counts when the last drill of its run ended: the run may have been merged or sealed much later.
+import { findRuleStart, listIntervalStarts, type RuleStart } from '../format/due.ts';
 import { drillsOfRule, findGaps, nameOfRule, parseDuration } from '../format/duration.ts';
 import type { Frequency } from '../format/facts.ts';
 import type { DrillResult } from '../format/ledger.ts';
@@ -102,13 +103,6 @@ function listResults(ledger: Ledger, find: Reports['find']): TimedResult[] {
     .toSorted((a, b) => a.at - b.at);
 }
 
-interface RuleStart {
-  /** When a plan first had the rule. */
-  readonly since: number;
-  /** The start of the ledger if the rule may be older, because the plan of the run before is not here or has it, too. Otherwise null. */
-  readonly perhapsSince: number | null;
-}
-
 function findStart(
   rule: Frequency,
   plans: readonly Plan[],
@@ -118,14 +112,11 @@ function findStart(
   const hasRule = ({ facts }: Plan): boolean =>
     facts?.frequency?.some((other) => nameOfRule(other) === nameOfRule(rule)) ?? false;
   const starts = ledger.entries.filter(({ event }) => event === 'start');
-  const first = plans.find(hasRule);
-  const before = starts[starts.findIndex(({ run }) => run === first?.run) - 1];
-  const runBefore = before && find(before.directory);
-  const mayBeOlder = before !== undefined && (!runBefore || plansOf(runBefore).some(hasRule));
-  return {
-    since: Date.parse(first?.recordedAt ?? ''),
-    perhapsSince: mayBeOlder ? Date.parse(starts[0]?.at ?? '') : null,
-  };
+  const { run = '', recordedAt: at = '' } = plans.find(hasRule) ?? {};
+  return findRuleStart({ run, at }, starts, ({ directory }) => {
+    const here = find(directory);
+    return !here || plansOf(here).some(hasRule);
+  });
 }
 
 interface Terms extends RuleStart {
@@ -141,15 +132,15 @@ function measure(drill: string | null, results: readonly TimedResult[], terms: T
   const gapsIn = (times: readonly number[]): Gap[] =>
     findGaps(rule, times, (time) => countedTime(pauses, drill, time));
   const recoveries = results.filter(({ counts }) => counts).map(({ at }) => at);
-  const earlier = perhapsSince === null ? [] : recoveries.filter((at) => at <= since);
-  const from = earlier.at(-1) ?? Math.max(since, begins);
+  const earlier = recoveries.filter((at) => at <= since);
+  const [from, ...later] = listIntervalStarts(recoveries, terms, begins);
   const dueAgain = (recoveries.at(-1) ?? -Infinity) + parseDuration(rule.every) * 1000;
   const isExcused = dueAgain < until && isPaused(pauses, drill, until);
   return {
     rule,
     drill,
     results,
-    gaps: gapsIn([from, ...recoveries.filter((at) => at > since), until]),
+    gaps: gapsIn([from, ...later, until]),
     earlierGaps: perhapsSince === null ? [] : gapsIn([Math.max(perhapsSince, begins), ...earlier, from]),
     state: isExcused ? 'paused' : dueAgain >= from ? 'recovered' : 'waiting',
   };

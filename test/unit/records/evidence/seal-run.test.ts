@@ -102,7 +102,7 @@ exclusions:
   expect(predicate.integrity.previous).toEqual({ entries: 3, head: before.head });
   expect(predicate.integrity.cadence.map(({ of, overdue }) => [of, overdue])).toEqual([
     ['drill good', null],
-    ['drill total-loss', true],
+    ['drill total-loss', false],
     ['tag weekly', null],
   ]);
   expect(predicate.integrity.aborted.map(({ directory: name }) => name)).toEqual(['2026-11-22T02-00-00Z']);

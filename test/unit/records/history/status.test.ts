@@ -198,9 +198,13 @@ test('is 2 without any run', async () => {
   ]);
 });
 
-test('is 1 for a drill that a rule names and that never ran', async () => {
+test('is 2 for a drill that a rule names and that never ran, and 1 once its first recovery is due', async () => {
   const rules: Rules = { frequency: [{ drill: 'quorum-loss', every: '7d' }] };
-  const status = await statusOf(night(MONDAY, [drillResult()]), rules, MONDAY);
+  expect(await statusOf(night(MONDAY, [drillResult()]), rules, daysAfter(MONDAY, 7))).toMatchObject({
+    exitCode: 2,
+    problems: [{ text: 'never ran to completion. Its first recovery is due by 2026-11-30 02:00 UTC' }],
+  });
+  const status = await statusOf(night(MONDAY, [drillResult()]), rules, daysAfter(MONDAY, 7.1));
   expect(status.exitCode).toBe(1);
   expect(status.problems).toMatchObject([
     {

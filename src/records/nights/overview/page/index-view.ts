@@ -1,5 +1,5 @@
 // The page of all runs. It contains everything that it needs.
-import { endOfCounted, type Pause } from '../../../evidence/format/pauses.ts';
+import type { Pause } from '../../../evidence/format/pauses.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderPage } from '../../../../pipeline/report/html.ts';
@@ -56,7 +56,7 @@ export const renderHistory = (facts: IndexFacts): string => renderPage(template,
 function buildIndexView(facts: IndexFacts) {
   const { runs, entries = [], status, system, differences, findings = [], pauses = [] } = facts;
   const [newest] = runs;
-  const dueBy = findDue(status.drills, pauses);
+  const dueBy = findDue(status.drills);
   const byDrill = resultsByDrill(runs);
   const ended = runs.filter(({ state }) => state === 'ended').reverse();
   const circumstances = listCircumstances(ended, entries);
@@ -113,16 +113,8 @@ function describeCounts(status: Status): string {
 }
 
 /** Returns when the first drill that is in time becomes overdue, UTC: no one may write this page again until then. */
-function findDue(drills: readonly DrillStatus[], pauses: readonly Pause[]): string | null {
-  const due = drills.flatMap(({ drill, last, lastRecovered, requiredSeconds, isUsual, overdue, state }) => {
-    const since = isUsual ? last : lastRecovered;
-    return since && requiredSeconds !== null && !overdue && state !== 'retired'
-      ? endOfCounted(pauses, drill, Date.parse(since.at), requiredSeconds * 1000)
-      : [];
-  });
-  const first = Math.min(...due);
-  return first === Infinity ? null : new Date(first).toISOString();
-}
+const findDue = (drills: readonly DrillStatus[]): string | null =>
+  drills.flatMap(({ dueBy, overdue }) => (overdue ? [] : (dueBy ?? []))).sort()[0] ?? null;
 
 function buildDrill(drill: DrillStatus, problems: readonly string[], runs: readonly PastRun[]) {
   const { last, lastRecovered, requiredSeconds } = drill;

@@ -41,6 +41,7 @@ export function describeDrill(
     openFinding: retired && hasFinding ? refer(last.run) : null,
     lastRecovered: lastRecovered ? refer(lastRecovered.run) : null,
     ...age,
+    dueBy: retired ? null : age.dueBy,
     overdue: !retired && age.overdue,
     // Of the last result.
     rtaSeconds: result?.rta ?? null,

@@ -32,12 +32,16 @@ export const describeDamage = ({ damaged }: History): string =>
   );
 
 export function describeDrillProblems(status: DrillStatus): Problem[] {
-  const { drill, state, overdue } = status;
+  const { drill, state, overdue, dueBy } = status;
   if (state === 'retired') return [];
   const problems: Problem[] = [];
   if (state !== 'recovered' && state !== 'never ran') problems.push(wrong(drill, describeLastRun(status)));
   if (overdue) problems.push(wrong(drill, describeOverdue(status)));
-  else if (state === 'never ran') problems.push({ kind: 'unknown', drill, text: 'never ran to completion' });
+  else if (state === 'never ran') {
+    const due =
+      dueBy === null ? '' : `. Its first recovery is due by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
+    problems.push({ kind: 'unknown', drill, text: `never ran to completion${due}` });
+  }
   return problems;
 }
 
