@@ -78,6 +78,8 @@ export interface Conditions {
   readonly alias?: string;
   /** The drill's name in earlier runs. It inherits their history and findings. */
   readonly formerly?: string;
+  /** @internal Names that it may have had, newest first. The first under which the ledger has its failure counts as `formerly`. */
+  readonly earlierNames?: readonly string[];
   /** How often it is meant to run: any of `smoke`, `nightly` and `weekly`. Default `['nightly']`. */
   readonly tags?: readonly Tag[];
   /** Why no other drill may run on its machine at the same time, e.g. `it moves the clock of the machine`. Default: others may. */

@@ -82,9 +82,8 @@ function validate(name: string, plan: AnyPlan): void {
       'Add `objectives` to the object that you pass to `drill()`, e.g. `objectives: { rto: minutes(5), rpo: minutes(5) }`, or `objectives: {}` for none.',
     );
   const { managers, workers } = topology;
-  // The variant of a backup job drill may have a second part, which names the failed node or restore target.
-  const parts = plan.kind === 'backup-job' ? variant?.split('.') : [variant ?? []].flat();
-  if (parts?.some((part) => !/^[a-z0-9-]+$/.test(part)))
+  // The variant of a backup job drill is generated, and may name a restore target in any script.
+  if (plan.kind !== 'backup-job' && variant !== undefined && !/^[a-z0-9-]+$/.test(variant))
     throw usage(`\`variant\` may contain only lower-case letters, digits and "-", got "${variant}"`, hint);
   if (!isWithin(managers, 1, MOST_MANAGERS))
     throw usage(

@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { stringify } from 'yaml';
 import { writeExample } from '../../src/operations/init/example/write-example.ts';
+import { drillResult, ledgerText, night, writeBelow } from '../support/history/ledger.ts';
 import { MAIN } from '../support/program.ts';
 
 async function exampleWith(
@@ -26,7 +28,7 @@ async function exampleWith(
     const { stdout } = await run('list', '--json');
     return JSON.parse(stdout) as { name: string; tags: string[]; objectives: object }[];
   };
-  return { run, list };
+  return { cwd, run, list };
 }
 
 test('`all` has a drill for each failure, data node and target; only the total loss has the name and the tags of the file', async () => {
@@ -81,6 +83,56 @@ test('targets that share a volume have one drill', async () => {
     'example.volume-removed.db',
     'example.volume-removed.web',
   ]);
+});
+
+/** A project whose drill removes each of these bind mounts. */
+const albumWith = (targets: readonly string[], fields: object = {}) =>
+  exampleWith('', undefined, {
+    'compose.yml': stringify({
+      name: 'album',
+      services: {
+        web: {
+          image: 'python:3.13-slim',
+          volumes: [...targets.map((target, index) => `${target}:/${index}`), '/mnt/nas:/out'],
+        },
+      },
+    }),
+    'drills/album.drill.yml': stringify({
+      compose: '../compose.yml',
+      backup: { in: 'web', command: 'sh /backup.sh' },
+      from: { directory: '/mnt/nas' },
+      restore: Object.fromEntries(targets.map((target, index) => [target, { files: `/${index}.tar` }])),
+      disaster: 'volume-removed',
+      ...fields,
+    }),
+  });
+
+test('targets whose names clash, or are in another script, each have a drill', async () => {
+  const { list } = await albumWith(['./data', './Data', './data-2', './фото']);
+  expect((await list()).flatMap(({ name }) => name.split('album.volume-removed.')[1] ?? [])).toEqual([
+    'data',
+    'data-2',
+    'data-2-2',
+    'фото',
+  ]);
+});
+
+test.for([
+  ['continues the history of its name in 0.5.0', 'album', './фото', {}, 2],
+  ['does so if its file was renamed before', 'album', './фото', { formerly: 'pictures' }, 2],
+  ['does so if its file is renamed with the update', 'pictures', './фото', { formerly: 'pictures' }, 2],
+  ['does not take the history of another target', 'album', './data', {}, 1],
+] as const)('the drill of a target in another script %s', async ([, file, target, fields, results]) => {
+  const { cwd, run } = await albumWith(['./фото'], fields);
+  const earlier = drillResult({
+    drill: `${file}.volume-removed.data`,
+    failure: `removal of the data of ${target}`,
+  });
+  await writeBelow(cwd, 'reports/ledger.jsonl', ledgerText(night('2026-11-23T02:00:00.000Z', [earlier])));
+  const { exitCode, all } = await run('run', 'album.volume-removed.data', '--engine', 'unix:///nowhere.sock');
+  expect(exitCode, all).toBe(2);
+  const { stdout } = await run('history', 'album.volume-removed.фото', '--json');
+  expect((JSON.parse(stdout) as { results: object[] }).results).toHaveLength(results);
 });
 
 test('says why `all` leaves a failure out, and which line adds it', async () => {

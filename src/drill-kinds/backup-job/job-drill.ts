@@ -156,17 +156,24 @@ function planOf(
 function nameAndTag(
   file: string,
   { formerly, tags }: BackupDrill,
-  { name, variant }: PlannedFailure,
+  { name, variant, releasedVariant }: PlannedFailure,
   drills: number,
 ): Partial<Conditions> {
+  const fileName = toDrillFile(file).name;
   if (variant !== undefined)
     return {
       variant,
       tags: DEFAULT_TAGS,
       ...(formerly !== undefined && { formerly: `${formerly}.${variant}` }),
+      ...(releasedVariant !== undefined && {
+        earlierNames: [
+          `${fileName}.${releasedVariant}`,
+          ...(formerly === undefined ? [] : [`${formerly}.${variant}`, `${formerly}.${releasedVariant}`]),
+        ],
+      }),
     };
   if (name !== 'total-loss') return { tags: tags ?? DEFAULT_TAGS };
-  return drills > 1 ? { alias: `${toDrillFile(file).name}.${name}` } : {};
+  return drills > 1 ? { alias: `${fileName}.${name}` } : {};
 }
 
 const toNotice = ({ name, reason, line }: SkippedFailure): CheckedNeed => ({

@@ -16,6 +16,7 @@ import { type Applicable, CASES, type FailureCase } from './applicable.ts';
 import { accident } from './failures/accident.ts';
 import type { Failure } from './failures/failure.ts';
 import { groupsOf } from './layout.ts';
+import { nameCases } from './name-cases.ts';
 import type { JobDrill } from './read-job.ts';
 
 export interface PlannedFailure extends FailureCase {
@@ -23,6 +24,8 @@ export interface PlannedFailure extends FailureCase {
   readonly name: string;
   /** The suffix of the drill's name, as in `shop.power-cut`. Undefined for the drill that has the name of its file. */
   readonly variant: string | undefined;
+  /** The variant that 0.5.0 used, if it differs. */
+  readonly releasedVariant?: string | undefined;
   /** The RTO and RPO of this failure, which override those of the drill file. */
   readonly objectives: Objectives;
   /** How people recognise it, if the drill file says so. */
@@ -117,20 +120,19 @@ function planNamed(drill: JobDrill, entry: Entry): PlannedFailure[] {
   const { name } = entry;
   const found = isNamed(name) ? CASES[name](drill) : undefined;
   if (!found || !hasCases(found)) throw refuse(drill, name, found);
-  const parts = found.map(({ of }) => of && toNamePart(of));
+  const names = nameCases(found.flatMap(({ of }) => of ?? []));
   return found.map((one, index) => {
-    // The targets `./data` and `data` would give the same drill name, so the second is numbered.
-    const part = parts.indexOf(parts[index]) < index ? `${parts[index]}-${index + 1}` : parts[index];
-    const variant = name === 'total-loss' ? undefined : [name, part ?? []].flat().join('.');
-    return { ...one, name, variant, objectives: objectivesOf(entry), symptom: entry.symptom };
+    const { part, releasedPart } = names[index] ?? {};
+    return {
+      ...one,
+      name,
+      variant: name === 'total-loss' ? undefined : [name, part ?? []].flat().join('.'),
+      releasedVariant: releasedPart && `${name}.${releasedPart}`,
+      objectives: objectivesOf(entry),
+      symptom: entry.symptom,
+    };
   });
 }
-
-const toNamePart = (name: string): string =>
-  name
-    .toLowerCase()
-    .match(/[a-z0-9]+/g)
-    ?.join('-') ?? 'data';
 
 function refuse(drill: JobDrill, name: string, why: Omit<SkippedFailure, 'name'> | undefined): Error {
   const applying = FAILURE_NAMES.filter((one) => hasCases(CASES[one](drill)));

@@ -16,6 +16,7 @@ import { sha256 } from '../../support/sha256.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { digestOfLists } from './digest-of-lists.ts';
 import { nameOfRule } from './format/duration.ts';
+import { isEnd, type LedgerEntry } from './format/ledger.ts';
 import { FILES_HERE, PLAN_FILE, PLAN_TOKEN_FILE } from './format/files.ts';
 import { canonicalJson } from './format/json.ts';
 import type { SigningKey } from './format/keys.ts';
@@ -61,7 +62,7 @@ export async function beginRun(request: BeginRequest) {
     warnings.push(`the ledger can't be read: ${reasonOf(error)}`);
     return parseLedger('');
   });
-  const plan = await buildPlan(request, { entries: ledger.lines, head: ledger.head });
+  const plan = await buildPlan(request, ledger);
   const text = canonicalJson(plan);
   const directory = join(reports, plan.directory);
   await writeAtomically(join(directory, PLAN_FILE), text);
@@ -118,7 +119,7 @@ async function recordEarlierResults(
 
 async function buildPlan(
   { reports, run, directory, trigger, options, drills, facts, key }: BeginRequest,
-  ledger: PlanRecord['ledger'],
+  { entries, lines, head }: ReturnType<typeof parseLedger>,
 ): Promise<PlanRecord> {
   const { seed, size, objectives, engineVersion, shard } = options;
   const { notify: _, ...stated } = facts?.facts ?? {};
@@ -141,6 +142,7 @@ async function buildPlan(
         // The drill says what is wrong with it: it can't compare what came back then.
         const accepted = await readAccepted(file).catch(() => []);
         const contents = await digestOfContents(reports, name);
+        const formerly = findFormerName(plan, entries);
         return {
           name,
           title,
@@ -159,7 +161,7 @@ async function buildPlan(
             leftOut: [...plan.scope.leftOut],
             excuses: [...plan.scope.excuses],
           }),
-          ...(plan.formerly !== undefined && { formerly: plan.formerly }),
+          ...(formerly !== undefined && { formerly }),
           ...(contents !== undefined && { contents }),
           ...(accepted.length > 0 && { accepted: [...accepted] }),
         };
@@ -167,6 +169,18 @@ async function buildPlan(
     ),
     facts: facts && stated,
     factsSha256: facts?.sha256 ?? null,
-    ledger,
+    ledger: { entries: lines, head },
   };
+}
+
+/** Compares the failure too, because an earlier name may have belonged to the drill of another target. */
+function findFormerName(
+  { earlierNames, failure, formerly }: Drill['plan'],
+  entries: readonly LedgerEntry[],
+): string | undefined {
+  const hasRun = (name: string): boolean =>
+    entries.some(
+      (entry) => isEnd(entry) && entry.drills.some((one) => one.drill === name && one.failure === failure),
+    );
+  return earlierNames?.find(hasRun) ?? formerly;
 }

@@ -39,7 +39,7 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
     const file = path ?? files.find((one) => one.name === name) ?? files.find(isPart);
     const here = file ? await tryToLoad(file) : [];
     const meant = here.filter(
-      (one) => path || file?.name === name || one.name === name || one.plan.alias === name || one.mistake,
+      (one) => path || file?.name === name || one.name === name || isAlsoCalled(one, name) || one.mistake,
     );
     if (meant.length === 0)
       throw unknownDrill(
@@ -50,6 +50,9 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
   }
   return [...Map.groupBy(found, ({ name }) => name).values()].flatMap(requireOneFile);
 }
+
+const isAlsoCalled = ({ plan }: Drill, name: string): boolean =>
+  plan.alias === name || (plan.earlierNames?.includes(name) ?? false);
 
 export const listDrillNames = (): string[] => listDrillFiles(PROJECT).map(({ name }) => name);
 
