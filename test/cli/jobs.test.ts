@@ -165,6 +165,46 @@ test('a run that is stopped starts no other drill', async () => {
   expect((await reasons())['second']).toBe('inconclusive: not started: the run was stopped');
 });
 
+const ON_SHARED_SEED = {
+  reasonToSeed: { text: 'it did not recover with the shared seed (3 rows differ)', isSilentFault: true },
+};
+
+/** A drill that has failed, and reports it when the run is stopped. @param end what it adds to its last message */
+const failsWith = (end: object): Promise<Drill> =>
+  drill(
+    'total-loss',
+    `import { mkdirSync, writeFileSync } from 'node:fs';
+    const folder = ${JSON.stringify(join(directory, 'total-loss'))};
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(folder + '/journal.jsonl', ${JSON.stringify(asText(notRecoveredSample()))});
+    const end = { kind: 'reported', verdict: 'not-recovered', ...${JSON.stringify(end)} };
+    await new Promise(() => {
+      process.on('message', ({ type }: any) => type === 'stop' && process.send?.(end, () => process.exit(0)));
+      console.log('has failed');
+    });`,
+  );
+
+test.for([
+  [
+    'on the shared seed is inconclusive',
+    ON_SHARED_SEED,
+    /^inconclusive: no second attempt, because the run was stopped.* shared seed \(3 rows differ\)$/,
+  ],
+  [
+    'by the load of others is inconclusive',
+    { slow: { reason: 'RTO missed', others: ['wiki'] } },
+    /^inconclusive: no second attempt, because the run was stopped.* missed its RTO beside wiki$/,
+  ],
+  ['that needs no second attempt stays red', {}, /^not-recovered: /],
+] as const)('in a run that is stopped, a failure %s', async ([, end, reason]) => {
+  const { runner, printed } = runnerFor([await failsWith(end)], 1);
+  const running = runner.run();
+  await expect.poll(() => printed, { timeout: LONGEST }).toContain('has failed');
+  runner.stop();
+  await running;
+  expect((await reasons())['total-loss']).toMatch(reason);
+});
+
 test('a drill writes down which others run on its machine', async () => {
   const untilSecondRuns = `import { existsSync } from 'node:fs';
     import { setTimeout as sleep } from 'node:timers/promises';

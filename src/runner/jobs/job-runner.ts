@@ -59,6 +59,8 @@ export class JobRunner {
   readonly #slow: (Running & { readonly attempt: SlowAttempt })[] = [];
   /** Why a drill is repeated with its own seed. */
   readonly #reasonsToSeed = new Map<Drill, ReasonToSeed>();
+  /** Why the first attempt of a drill does not count. */
+  readonly #discarded = new Map<Drill, string>();
   /** The drill files of which the terminal has said that they share no seed. */
   readonly #unshared = new Set<string>();
   #isStopping = false;
@@ -77,7 +79,7 @@ export class JobRunner {
     await this.#repeatSlow();
     for (const record of this.#unrecorded) await record();
     for (const drill of this.#waiting)
-      await recordNotStarted(this.#options.run, drill, this.#reasonNotStarted());
+      await recordNotStarted(this.#options.run, drill, this.#reasonNotStarted(drill));
   }
 
   /** Starts no more drills, and ends those that run, with logs, cleanup and report. */
@@ -119,12 +121,13 @@ export class JobRunner {
    * With `--keep`, the first attempt's containers are in the way.
    */
   async #repeatSlow(): Promise<void> {
-    const { run, print, onRepeat } = this.#options;
-    for (const { drill, engine, attempt } of run.keep ? [] : this.#slow.splice(0)) {
-      if (this.#isStopping || this.#lost.has(engine.address)) continue;
-      onRepeat?.(drill);
-      print(`${drill.name}: missed its RTO beside ${attempt.others.join(', ')}, so it runs again alone`);
-      rmSync(join(run.directory, drill.name), { recursive: true });
+    const { run, print } = this.#options;
+    for (const { drill, engine: first, attempt } of run.keep ? [] : this.#slow.splice(0)) {
+      const missed = `missed its RTO beside ${attempt.others.join(', ')}`;
+      this.#discardAttempt(drill, `it ${missed}`);
+      const engine = [first, ...this.#options.engines].find(({ address }) => !this.#lost.has(address));
+      if (this.#isStopping || !engine) continue;
+      print(`${drill.name}: ${missed}, so it runs again alone`);
       await this.#start({ drill, engine }, attempt);
       await this.#runWaiting();
     }
@@ -132,11 +135,18 @@ export class JobRunner {
 
   /** A copy lacks what the fixtures have left in the memory of a service, so it must not be why a drill fails. */
   #repeatWithOwnSeed(drill: Drill, reason: ReasonToSeed): void {
-    const { run, print, onRepeat } = this.#options;
-    onRepeat?.(drill);
-    print(`${drill.name}: runs again with its own seed, because ${reason.text}`);
-    rmSync(join(run.directory, drill.name), { recursive: true });
+    this.#discardAttempt(drill, reason.text);
     this.#reasonsToSeed.set(drill, reason);
+    if (!this.#isStopping)
+      this.#options.print(`${drill.name}: runs again with its own seed, because ${reason.text}`);
+  }
+
+  /** The drill waits again. If its second attempt never starts, it is inconclusive. */
+  #discardAttempt(drill: Drill, reason: string): void {
+    const { run, onRepeat } = this.#options;
+    onRepeat?.(drill);
+    rmSync(join(run.directory, drill.name), { recursive: true });
+    this.#discarded.set(drill, reason);
     this.#waiting = [drill, ...this.#waiting];
   }
 
@@ -183,9 +193,11 @@ export class JobRunner {
         this.#running.delete(job);
         this.#announce(engine);
         this.#explainUnshared(drill);
-        const { slow, reasonToSeed } = end.kind === 'reported' ? end : {};
+        const { slow, reasonToSeed, verdict } = end.kind === 'reported' ? end : {};
+        // What was merely interrupted keeps its report and its logs.
+        const isInterrupted = this.#isStopping && verdict === 'inconclusive';
         if (slow) this.#slow.push({ drill, engine, attempt: slow });
-        else if (reasonToSeed !== undefined && !this.#isStopping)
+        else if (reasonToSeed !== undefined && !isInterrupted)
           return this.#repeatWithOwnSeed(drill, reasonToSeed);
         this.#options.onEnd?.(drill);
       }),
@@ -230,16 +242,19 @@ export class JobRunner {
       job.process.announce(here.filter((other) => other !== job).map(({ drill }) => drill.name));
   }
 
-  #reasonNotStarted(): Cause {
-    if (this.#isStopping)
-      return {
-        reason: 'not started: the run was stopped',
-        hint: 'Repeat the `run` command with --last-failed.',
-      };
+  #reasonNotStarted(drill: Drill): Cause {
     const engines = [...this.#lost].map(([address, reason]) => `${address}: ${reason}`);
-    return {
-      reason: `not started: no Docker engine is reachable any more (${engines.join('; ')})`,
-      hint: 'Start the Docker engine, and repeat the `run` command with --last-failed.',
-    };
+    const [why, hint] = this.#isStopping
+      ? ['the run was stopped', 'Repeat the `run` command with --last-failed.']
+      : [
+          `no Docker engine is reachable any more (${engines.join('; ')})`,
+          'Start the Docker engine, and repeat the `run` command with --last-failed.',
+        ];
+    const first = this.#discarded.get(drill);
+    const reason =
+      first === undefined
+        ? `not started: ${why}`
+        : `no second attempt, because ${why}. The first does not count, because ${first}`;
+    return { reason, hint };
   }
 }
