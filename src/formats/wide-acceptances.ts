@@ -24,20 +24,33 @@ interface Tonight {
   readonly gone: readonly string[];
   /** The backup before. */
   readonly last: Contents;
+  /** The acceptance's series in that backup, in order, if it has names that may be unknown by now. */
+  readonly span: readonly string[];
 }
 
 /** Whether it covers the oldest folders of a series such as `2026-02`, `2026-03`: no more of them than were accepted in one night. */
 export function coversArchived(
-  { kind, takenAt }: Accepted,
+  consent: Accepted,
   name: string,
-  { accepted, gone, last }: Tonight,
+  { accepted, gone, last, span }: Tonight,
 ): boolean {
-  const isOfSeries = (one: string): boolean => /\d/.test(one) && seriesOf(one) === seriesOf(name);
-  const names = kind === 'folders' ? gone.filter(isOfSeries) : [];
-  const then = accepted.filter((one) => one.takenAt === takenAt && one.now === null && isOfSeries(one.name));
-  const series = Object.keys(last.amounts.folders ?? {}).filter(isOfSeries);
-  const oldest = series.toSorted().slice(0, names.length);
+  const model = span.includes(name) ? consent.name : name;
+  const ordered = span.includes(name) ? span : [];
+  const names = consent.kind === 'folders' ? listSeries(model, gone, ordered) : [];
+  const then = accepted.filter(
+    (one) => one.takenAt === consent.takenAt && one.now === null && isOfSeries(model, one.name),
+  );
+  const oldest = listSeries(model, Object.keys(last.amounts.folders ?? {}), ordered).slice(0, names.length);
   return names.includes(name) && then.length >= names.length && names.every((one) => oldest.includes(one));
 }
+
+/** Returns those of `names` that are in the series of `model`, the oldest first. @param span its members in order, if those were stored */
+export function listSeries(model: string, names: readonly string[], span: readonly string[]): string[] {
+  const others = names.filter((one) => !span.includes(one) && isOfSeries(model, one));
+  return [...span.filter((one) => names.includes(one)), ...others.toSorted()];
+}
+
+const isOfSeries = (model: string, name: string): boolean =>
+  /\d/.test(name) && seriesOf(name) === seriesOf(model);
 
 const seriesOf = (name: string): string => name.replaceAll(/\d+/g, '#');

@@ -80,6 +80,8 @@ export const Contents = z.object({
   deleted: numbers.optional(),
   /** By top directory, the bytes that edits have removed from files since the previous backup. */
   edited: numbers.optional(),
+  /** By the id of an accepted pattern or series, the directories that belong to it. Stored only if one of them has an id for its name. */
+  spans: z.record(z.string(), z.array(z.string())).optional(),
   retained: Retained.optional(),
   /** A later drill found only older backups in the store. */
   isGone: z.literal(true).optional(),

@@ -11,6 +11,9 @@ import { DrillError, usage } from '../support/errors.ts';
 import { runCommand } from '../support/project.ts';
 import { EXIT } from '../terminal/exit-codes.ts';
 import { isOfKind } from '../model/check.ts';
+import { shownDirectory } from '../support/redaction/directory-name.ts';
+import { recallDirectories } from '../support/redaction/kept-directories.ts';
+import { audienceOf } from '../terminal/audience.ts';
 import type { Selection } from './select/selection.ts';
 import { type RunRequest, runDrills } from './run.ts';
 
@@ -38,6 +41,7 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
     );
   const reports = resolve(request.reports);
   const file = contentsFile(reports, drill.name);
+  const print = (text: string): void => console.log(audienceOf(process.stdout).show(text));
   let newest: readonly StoredBackup[] | undefined;
   const findings = new Set<string>();
   for (let at = request.at; ;) {
@@ -51,10 +55,11 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
     const isNewest = newest === undefined;
     newest ??= backups;
     const day = latestOf(backups);
+    await recallDirectories();
     const known = lossesOf(await readContents(file), backups);
     if (known.length > 0) {
       const names = known.map(({ name }) => name).join(', ');
-      console.log(
+      print(
         `${day.slice(0, 10)}: skipped this backup, because an earlier drill found that it lacks data of ${names}`,
       );
     } else {
@@ -77,7 +82,8 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
       const isFinding = (check: StoredCheck): boolean =>
         findings.has(nameInLedger(check)) || isOfKind(check, 'has-all');
       if (!failure && !hasLoss && (exitCode === 0 || !failed.some(isFinding))) {
-        console.log(describeGood(drill.name, backups, newest, await readContents(file)));
+        await recallDirectories();
+        print(describeGood(drill.name, backups, newest, await readContents(file)));
         return 0;
       }
     }
@@ -116,7 +122,10 @@ async function findNext(plan: BackupSearch, backups: readonly StoredBackup[]): P
 const lossesOf = (known: Remembered, backups: readonly StoredBackup[]) =>
   backups.flatMap(({ of, takenAt }) => {
     const counted = known[of]?.find((one) => one.takenAt === takenAt);
-    return (counted?.losses ?? []).map(({ name }) => ({ of, name }));
+    return (counted?.losses ?? []).map(({ kind, name }) => ({
+      of,
+      name: kind === 'folders' || kind === 'bytes' ? shownDirectory(name) : name,
+    }));
   });
 
 function describeGood(

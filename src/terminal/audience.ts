@@ -1,6 +1,6 @@
 // Who reads a stream decides what it shows. A person at a terminal sees what other programs said; a file, a pipe and CI get what may be published.
 import { isCI } from 'ci-info';
-import { type Gap, type LastLines, listLeftOut } from '../support/redaction/left-out.ts';
+import { type Gap, type LastLines, listLeftOut, withDirectoryNames } from '../support/redaction/left-out.ts';
 import { isSwitchedOn } from '../support/switched-on.ts';
 
 /** As `--redact`, for every command. */
@@ -16,11 +16,12 @@ export interface Audience {
 export const EVERYBODY: Audience = { show: (text) => text, lastLines: () => [] };
 
 export const PERSON: Audience = {
-  show(text, drill) {
+  show(published, drill) {
+    const text = withDirectoryNames(published);
     if (!text.includes('…')) return text;
     const gaps = listLeftOut(drill).filter((one) => 'text' in one);
-    // Digits of a digest follow where the drill has shortened a text of its user.
-    return text.replaceAll(/…(?![\da-f]{16})/g, (gap, at: number) => fill(text, at, gaps) ?? gap);
+    // A digest follows where the drill has shortened a text of its user, or does not know the name of a directory.
+    return text.replaceAll(/…(?![\da-f]{10})/g, (gap, at: number) => fill(text, at, gaps) ?? gap);
   },
   lastLines(text, drill) {
     const named = listLeftOut(drill)

@@ -34,6 +34,7 @@ const PLACES = [
     'comment in a runbook',
     'file that is brought along',
     'address of the webhook',
+    'top-level directory',
   ],
 ] as const;
 /** Small letters only, as an ordinary word has: nothing shows that it is a secret. */
@@ -98,6 +99,7 @@ describe(
         await key.encrypt(dumpOfShop().replace(dumpEnd, customers + dumpEnd)),
       );
       await shop.write(`srv/uploads/2026/${word['file name']}.txt`, word['content of a file']);
+      await shop.write(`srv/uploads/${word['top-level directory']}/letter.txt`, 'a letter');
       await shop.write('srv/list.csv', `${word['row in an error']}\n`);
       await shop.write('by-hand/line', `${word['log line']} ${word['row in an error']}`);
       await shop.write(`by-hand/${word['file name']}.txt`, word['content of a file']);

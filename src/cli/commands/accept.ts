@@ -9,6 +9,7 @@ import {
   writeAccepted,
 } from '../../pipeline/verify/trends/accepted.ts';
 import { findingOfChange } from '../../pipeline/verify/trends/change-finding.ts';
+import { isSameName, revealName, storedName } from '../../pipeline/verify/trends/directory-names.ts';
 import { lossOf } from '../../pipeline/verify/trends/gone.ts';
 import {
   asLoss,
@@ -26,6 +27,8 @@ import { suggestNames } from '../../support/nearest-name.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
+import { recallDirectories } from '../../support/redaction/kept-directories.ts';
+import { audienceOf } from '../../terminal/audience.ts';
 
 interface Options {
   readonly because: string;
@@ -68,6 +71,7 @@ export const acceptSubcommand = new Command('accept')
       reports,
       repository: process.cwd(),
     }).then(() => undefined, reasonOf);
+    await recallDirectories();
     const known = await readMemories(file);
     const found = findLosses(known);
     const hasResults = Object.keys(known).length > 0;
@@ -84,7 +88,7 @@ export const acceptSubcommand = new Command('accept')
     const accepted = things.flatMap((thing) => {
       const meant = select(found, thing, options.recurring);
       if (meant.length > 0) return meant;
-      const names = found.map((one) => one.name);
+      const names = found.map((one) => storedName(one, one.name));
       throw usage(
         `${name}: no loss of "${thing}" is recorded, so there is nothing to accept`,
         suggestNames(thing, names),
@@ -92,7 +96,8 @@ export const acceptSubcommand = new Command('accept')
     });
     const added = accepted.map((one) => ({ ...one, because: options.because, by, at: utcNow() }));
     await writeAccepted(drill.file, [...(await readAccepted(drill.file)), ...added]);
-    for (const one of added) console.log(`accepted: ${describeLoss(one, known[one.of])}`);
+    for (const one of added)
+      console.log(audienceOf(process.stdout).show(`accepted: ${describeLoss(one, known[one.of])}`));
     console.log(
       options.recurring
         ? `Later losses of ${things.join(', ')} are accepted too.`
@@ -105,18 +110,22 @@ export const acceptSubcommand = new Command('accept')
 
 type Loss = Omit<Accepted, 'because' | 'by' | 'at'>;
 
-/** Returns the losses that a name or pattern stands for, with or without its service or volume. */
+/** Returns the losses that a name, an id or a pattern stands for, with or without its service or volume. A private directory gets its id. */
 function select(found: readonly Loss[], thing: string, isRecurring = false): Loss[] {
-  const matching = (matches: typeof matchesPattern): Loss[] =>
+  const matching = (matches: (written: string, loss: Loss) => boolean): Loss[] =>
     found.flatMap((one) => {
       const patterns = thing.startsWith(`${one.of}/`) ? [thing.slice(one.of.length + 1), thing] : [thing];
-      const pattern = patterns.find((written) => matches(written, one.name));
+      const pattern = patterns.find((written) => matches(written, one));
       if (pattern === undefined) return [];
-      return { ...one, ...(isRecurring ? { recurring: pattern } : { once: true as const }) };
+      const name = storedName(one, one.name);
+      const recurring = isSameName(one, pattern, name) ? name : pattern;
+      return { ...one, name, ...(isRecurring ? { recurring } : { once: true as const }) };
     });
   // A name may contain a `*` itself.
-  const exact = matching((pattern, name) => pattern === name);
-  return exact.length > 0 ? exact : matching(matchesPattern);
+  const exact = matching((written, one) => isSameName(one, written, one.name));
+  return exact.length > 0
+    ? exact
+    : matching((written, one) => matchesPattern(written, revealName(one, one.name)));
 }
 
 const findLosses = (known: Readonly<Record<string, Memory>>): Loss[] =>

@@ -140,7 +140,7 @@ async function printStatus(
   if (drills.length > 0) console.log(formatTable([HEAD, ...drills.map(toRow)]));
   for (const { drill, state, parts = [] } of drills)
     for (const part of state === 'retired' ? [] : parts)
-      console.log(`${drill}: note (does not affect the status): ${describeProgress(part)}`);
+      console.log(await withNames(`${drill}: note (does not affect the status): ${describeProgress(part)}`));
   for (const { drill, text } of problems) console.log(drill === undefined ? text : `${drill}: ${text}`);
   for (const { drill, openFinding } of drills)
     if (openFinding)
@@ -158,6 +158,14 @@ async function printStatus(
   const verdict = hasNoReport ? 'no report' : lastRun?.verdict.replace('-', ' ');
   console.log(`last run: ${lastRun ? `${lastRun.directory}, ${verdict}` : 'none'}`);
   console.log(HEADLINES[exitCode]);
+}
+
+/** In a terminal, names the directories that a drill on this machine has seen. */
+async function withNames(text: string): Promise<string> {
+  const { recallDirectories } = await import('../../support/redaction/kept-directories.ts');
+  const { audienceOf } = await import('../../terminal/audience.ts');
+  await recallDirectories();
+  return audienceOf(process.stdout).show(text);
 }
 
 const HEAD = [

@@ -18,6 +18,7 @@ import { homeOf, type Session } from '../deploy/session.ts';
 import { commonFolders } from '../locate/search/top-folder.ts';
 import { type Tops, topsCollector } from '../locate/top-folders.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
+import { shownDirectory } from '../../support/redaction/directory-name.ts';
 import { noteNames, shownFile } from '../../support/redaction/file-name.ts';
 import { askOwn } from '../../support/own-question.ts';
 import { fillInContainer } from './tool-in-container.ts';
@@ -142,7 +143,10 @@ export function judgeMismatches(subject: string, mismatches: readonly Mismatch[]
   const findings = mismatches.slice(0, MOST_FINDINGS).map((one) => {
     const { path, type } = one.listed;
     const isTopDirectory = type === 'directory' && !path.includes('/');
-    const finding = judgeMismatch({ subject, path: isTopDirectory ? path : shownFile(path) }, one);
+    const finding = judgeMismatch(
+      { subject, path: isTopDirectory ? shownDirectory(path) : shownFile(path) },
+      one,
+    );
     noteNames(judgeMismatch({ subject, path }, one).text, finding.text);
     return [finding.text, finding] as const;
   });

@@ -19,7 +19,16 @@ export interface LastLines {
   readonly lines: readonly string[];
 }
 
-export type LeftOut = Gap | LastLines;
+/** The name of a top-level directory, for which texts have `…` and its digest. */
+export interface HiddenDirectory {
+  readonly digest: string;
+  readonly name: string;
+}
+
+export type LeftOut = Gap | LastLines | HiddenDirectory;
+
+export const DIRECTORY_DIGITS = 10;
+const SHOWN_DIRECTORY = new RegExp(String.raw`…([\da-f]{${DIRECTORY_DIGITS}})(?![\da-f])`, 'g');
 
 /** Of each drill; the oldest go. */
 const MOST = 2000;
@@ -29,7 +38,9 @@ const LONGEST_LINE = 300;
 const LAST_LINES = 15;
 
 /** By the name of the drill, which is empty for what this process has left out itself. */
-const kept = new Map<string, Map<string, LeftOut>>();
+const kept = new Map<string, Map<string, Gap | LastLines>>();
+/** By digest. */
+const directories = new Map<string, string>();
 let note: (one: LeftOut) => void = (one) => keepLeftOut('', one);
 
 /** For the process of a drill, which has no terminal. */
@@ -45,8 +56,8 @@ export function discardLeftOut(): Disposable {
 }
 
 export function keepLeftOut(drill: string, one: LeftOut): void {
-  const all = kept.get(drill) ?? new Map<string, LeftOut>();
-  kept.set(drill, all);
+  if ('digest' in one) return void directories.set(one.digest, one.name);
+  const all = kept.getOrInsertComputed(drill, () => new Map());
   const key = 'lines' in one ? `${one.of}\0${one.reason}` : `${one.before}\0${one.after}`;
   all.delete(key);
   all.set(key, one);
@@ -55,12 +66,21 @@ export function keepLeftOut(drill: string, one: LeftOut): void {
 }
 
 /** Returns the newest first. */
-export const listLeftOut = (drill = ''): LeftOut[] =>
+export const listLeftOut = (drill = ''): (Gap | LastLines)[] =>
   [...new Set([drill, ''])].flatMap((name) => [...(kept.get(name)?.values() ?? [])].reverse());
 
 /** Without the passwords that the drill knows, and without what a terminal would take for a command. */
 export const forTerminal = (said: string): string =>
   redactPasswords(withoutAnySecret(stripVTControlCharacters(said))).replaceAll(/\p{Cc}/gu, ' ');
+
+export function noteDirectory(one: HiddenDirectory): void {
+  directories.set(one.digest, one.name);
+  note(one);
+}
+
+/** Puts the names of directories in place of their digests, as far as they are known. */
+export const withDirectoryNames = (text: string): string =>
+  text.replaceAll(SHOWN_DIRECTORY, (shown, digest: string) => forTerminal(directories.get(digest) ?? shown));
 
 /** @param shown the same line with `…` in place of some parts */
 export function noteGaps(said: string, shown: string): void {

@@ -9,18 +9,23 @@ const ENDING = /(?:\.[a-z]{1,7}\d?){1,2}$/i;
 /** What stands for any name, or for the value of a variable. */
 const PATTERN = /^(?:[*?~.]+|\$\{?\w+\}?|%[a-zA-Z])*$/;
 
-const isWord = (text: string): boolean =>
-  KNOWN_WORDS.has(text.toLowerCase()) || isKnownName(text) || DATE_OR_SHORT.test(text);
+const isCommonWord = (text: string): boolean =>
+  KNOWN_WORDS.has(text.toLowerCase()) || DATE_OR_SHORT.test(text);
 
-/** Whether a file or folder of this name says nothing about a person: `shop-2026-12-20.sql.gz`, `*.tar`, `$DAY`. */
-function isHarmlessPart(part: string): boolean {
-  if (PATTERN.test(part) || isKnownPathPart(part)) return true;
-  const bare = part.replaceAll(/\$\{?\w+\}?|%[a-zA-Z]/g, ' ');
-  return bare
+const hasOnly = (text: string, isWord: (word: string) => boolean): boolean =>
+  text
     .split(/[^\p{L}\p{N}]+/u)
     .filter(Boolean)
     .every((word) => isWord(word) || (word.match(/\p{L}+|\d+/gu) ?? []).every(isWord));
-}
+
+/** The answer is the same in every process, whatever names it knows. */
+export const hasOnlyCommonWords = (text: string): boolean => hasOnly(text, isCommonWord);
+
+/** Whether a file or folder of this name says nothing about a person: `shop-2026-12-20.sql.gz`, `*.tar`, `$DAY`. */
+const isHarmlessPart = (part: string): boolean =>
+  PATTERN.test(part) ||
+  isKnownPathPart(part) ||
+  hasOnly(part.replaceAll(/\$\{?\w+\}?|%[a-zA-Z]/g, ' '), (word) => isCommonWord(word) || isKnownName(word));
 
 /** Returns the path with `…` in place of each part that may be a name of somebody; the ending of a file stays. */
 export const shownPath = (path: string): string =>

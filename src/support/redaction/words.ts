@@ -2,7 +2,7 @@
 
 /**
  * Words that at least two message catalogues have, of GNU's tools, git, GnuPG, Postgres and MariaDB among others, without names of people; then those in errors of Docker, restic,
- * MongoDB's tools, applications and swarm-drill itself, and those of file names.
+ * MongoDB's tools, applications and swarm-drill itself, and those of file and directory names.
  */
 const WORDS = `
 abbreviated abbreviation abi able abnormally abort aborted aborting about above absent absolute accept accepted accepting accepts access
@@ -226,6 +226,8 @@ comma-separated command-line docker-compose docker-entrypoint dry-run end-of-fil
 in-progress large-object long-running low-level multi-volume no-op non-blocking non-directory non-empty non-existent non-interactive
 non-string non-system non-zero on-disk one-byte out-of-memory out-of-order point-in-time pre-existing re-open read-only read-write real-time
 run-time self-signed server-side set-returning single-user super-block system-wide time-based two-phase unix-domain up-to-date user-defined vice-versa
-user-specified write-ahead write-protected zero-length`;
+user-specified write-ahead write-protected zero-length
+albums audio books certs consume contracts docs emojis exports filestore fonts gallery gitea icon imports indexers invoices lfs mail music
+orders originals previews products receipts scans sites skins themes transcodes trash trashbin variants video videos wp`;
 
 export const KNOWN_WORDS: ReadonlySet<string> = new Set(WORDS.trim().split(/\s+/));

@@ -5,6 +5,7 @@ import { isNamedAsManifest } from '../../../sources/manifest-name.ts';
 import type { RecoveryPoint, StoredFile } from '../../../sources/store.ts';
 import { count } from '../../../support/count.ts';
 import { isCalledZip, isTar, withoutEncryption } from '../../../support/file-extensions.ts';
+import { shownDirectory } from '../../../support/redaction/directory-name.ts';
 import { noteNames } from '../../../support/redaction/file-name.ts';
 import { shownPath } from '../../../support/redaction/path.ts';
 import type { Claim } from '../../../project/drill-file/claims.ts';
@@ -83,12 +84,12 @@ export async function accountForPoint(
   return { restored: { ...restored, drills: [...restored.drills].sort() }, items };
 }
 
-/** A compose file in a restored volume may be a user's upload. Below the volume's top directories, only harmless names are shown. */
+/** A compose file in a restored volume may be a user's upload. Only harmless names are shown of its path in the volume. */
 function shownIn(tree: ClaimTree, path = ''): string {
   const { claim, top } = tree.ofFile(path);
   if (!claim || claim.reason !== undefined || top === undefined || top === path) return path;
   const [directory = '', ...below] = posix.relative(top, path).split('/');
-  const shown = posix.join(top, directory, shownPath(below.join('/')));
+  const shown = posix.join(top, shownDirectory(directory), shownPath(below.join('/')));
   noteNames(path, shown);
   return shown;
 }

@@ -1,6 +1,7 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
 import { acceptCommand, matchesPattern, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights, rememberCheckNight } from '../trends/check-nights.ts';
+import { isSameName, storedName } from '../trends/directory-names.ts';
 import { contentsFile } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import { found } from '../../../drill/wording.ts';
@@ -90,6 +91,7 @@ export async function readPast(
   const nights = file === undefined ? [] : await readCheckNights(file, subject);
   const all = (await readAccepted(drillFile)).filter(({ of }) => of === subject);
   const accepted = all.filter((one) => one.recurring !== undefined || !isOver(one, nights));
+  const owner = { of: subject, kind: 'flaws' } as const;
   const acceptedOnce = all.flatMap(({ once, name }) => (once ? name : []));
   return {
     usual: nights.at(-1)?.usual ?? {},
@@ -100,20 +102,26 @@ export async function readPast(
     },
     async conclude(judged) {
       if (isUpgrade) return observe(judged);
-      const isAbsent = (name: string): boolean => !judged.findings.some(({ thing }) => thing === name);
+      const isAbsent = (name: string): boolean =>
+        !judged.findings.some(({ thing }) => isSameName(owner, thing, name));
       const over = isComplete && judged.compared > 0 ? acceptedOnce.filter(isAbsent) : [];
       const sound = [...(judged.sound ?? []), ...over];
+      const store = (thing: string): string => storedName(owner, thing);
       if (file !== undefined && isAside !== true)
-        await rememberCheckNight(file, subject, toNight({ ...judged, sound }));
-      return observe(judged, (thing) => acceptCommand(drill, thing, reports));
+        await rememberCheckNight(file, subject, toNight({ ...judged, sound }, store));
+      return observe(judged, (thing) => acceptCommand(drill, store(thing), reports));
     },
   };
 }
 
 function covers(consent: Accepted, finding: Finding): boolean {
   const { thing, number, coveredBy = number, coveredByWide = coveredBy } = finding;
-  if (consent.recurring !== undefined) return matchesPattern(consent.recurring, thing);
-  return consent.name === thing && (isWide(consent) ? coveredByWide : coveredBy) <= (consent.now ?? 0);
+  if (consent.recurring !== undefined)
+    return matchesPattern(consent.recurring, thing) || isSameName(consent, consent.recurring, thing);
+  return (
+    isSameName(consent, consent.name, thing) &&
+    (isWide(consent) ? coveredByWide : coveredBy) <= (consent.now ?? 0)
+  );
 }
 
 const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({
@@ -125,14 +133,19 @@ const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({
   advice: undefined,
 });
 
-const isOver = ({ name, takenAt }: Accepted, nights: readonly CheckNight[]): boolean =>
-  nights.some(({ checkedAt, sound }) => checkedAt > takenAt && sound.includes(name));
+const isOver = (consent: Accepted, nights: readonly CheckNight[]): boolean =>
+  nights.some(
+    ({ checkedAt, sound }) =>
+      checkedAt > consent.takenAt && sound.some((thing) => isSameName(consent, consent.name, thing)),
+  );
 
-const toNight = ({ findings, usual, sound = [] }: Judged): CheckNight => ({
+const toNight = ({ findings, usual, sound = [] }: Judged, store: (thing: string) => string): CheckNight => ({
   checkedAt: utcNow(),
   usual,
-  sound,
-  open: findings.filter(({ is }) => is !== 'remark').map(({ thing, number }) => ({ thing, number })),
+  sound: sound.map(store),
+  open: findings
+    .filter(({ is }) => is !== 'remark')
+    .map(({ thing, number }) => ({ thing: store(thing), number })),
 });
 
 /** More of them would only repeat each other. */

@@ -1,5 +1,6 @@
 // Whether the job copies the folders that the application writes to: it may go on copying one that nobody uses any longer.
 import { DAY } from '../../../sources/age.ts';
+import { shownDirectory } from '../../../support/redaction/directory-name.ts';
 import { type Detail, type Finding, type Judged, notCheckedFor, type Past } from './findings.ts';
 import type { SurveyedFolder } from './survey.ts';
 import { NO_FILES } from './wording/checks.ts';
@@ -58,7 +59,7 @@ function findBusy(folder: SurveyedFolder): BusyPeriod[] {
   const files = filesOf(whole);
   const parts = [...folder.days]
     .filter(([top, days]) => !/^\.$|\d/.test(top) && filesOf(days) * 2 > files)
-    .map(([top, days]) => [`${folder.name}/${top}`, days] as const);
+    .map(([top, days]) => [`${folder.name}/${shownDirectory(top)}`, days] as const);
   return [[folder.name, whole] as const, ...parts].flatMap(([name, days]) => {
     const last = [...days.keys()].reduce((latest, day) => Math.max(latest, day), -Infinity);
     const daysIn = (period: number): number => [...days.keys()].filter((day) => last - day < period).length;
@@ -88,7 +89,7 @@ function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Find
 function nameEmpty({ name, empty }: SurveyedFolder): Finding[] {
   const tops = empty.filter((path) => path !== '.' && !path.includes('/'));
   if (tops.length === 0) return [];
-  const directories = tops.slice(0, NAMED);
+  const directories = tops.slice(0, NAMED).map(shownDirectory);
   const finding = found('top-directories-empty', {
     subject: name,
     directories,

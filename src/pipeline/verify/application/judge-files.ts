@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Finding as Coded } from '../../../model/finding.ts';
 import { singularOf } from '../../../support/count.ts';
+import { shownDirectory } from '../../../support/redaction/directory-name.ts';
 import { noteInFull } from '../../../support/redaction/in-full.ts';
 import { asWallTime, type Folder, type RestoredApplication } from './application.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from './findings.ts';
@@ -238,7 +239,7 @@ function countDamaged({ all, read, broken, zeros, folders }: KindRead): Omit<Dam
     read,
     filledWithNulls: zeros,
     isSample: read < all,
-    directories: tops.slice(0, NAMED_FOLDERS),
+    directories: tops.slice(0, NAMED_FOLDERS).map(shownDirectory),
     hasMoreDirectories: tops.length > NAMED_FOLDERS,
   };
 }

@@ -4,9 +4,10 @@ import { acceptCommand, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights } from '../trends/check-nights.ts';
 import type { Compared } from '../trends/compared.ts';
 import { findDeletedTogether } from '../trends/deleted-together.ts';
+import { rememberWithoutNames, revealNames } from '../trends/directory-names.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
 import type { Production } from '../trends/production.ts';
-import { contentsFile, readContents, rememberContents, type Remembered } from '../trends/remembered.ts';
+import { contentsFile, readContents, type Remembered } from '../trends/remembered.ts';
 import { underTargetNames } from '../trends/other-checkout.ts';
 import { totalsOf } from '../trends/totals.ts';
 import { found as foundChange } from '../trends/wording/changes.ts';
@@ -19,6 +20,7 @@ import { notChecked, unproven } from '../../../model/observation.ts';
 import { SMALLER } from '../../../formats/released-words.ts';
 import { splitAtTar } from '../../../sources/archives/inside.ts';
 import { reasonOf } from '../../../support/errors.ts';
+import { isSameDirectory } from '../../../support/redaction/directory-name.ts';
 import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
@@ -62,19 +64,29 @@ async function compareAll(
   const file = read && contentsFile(read, drill);
   const accept = (thing: string): string => acceptCommand(drill, thing, reports);
   const history = file === undefined ? {} : await readContents(file);
-  const known = withoutOtherTops(
-    isRealRestore ? underTargetNames(history, restored.found.stored, restored.session.stacks) : history,
-    restored.found.stored,
-  );
-  const accepted = await readAccepted(drillFile);
+  const stored = {
+    known: withoutOtherTops(
+      isRealRestore ? underTargetNames(history, restored.found.stored, restored.session.stacks) : history,
+      restored.found.stored,
+    ),
+    accepted: await readAccepted(drillFile),
+  };
   const { production, inManifest, problems } = await readProduction(restored);
-  const nights = (await countNights(restored, known, { accepted, production, spare, mayDestroy })).map(
-    ({ name, earlier, ...night }) => ({
-      ...night,
-      of: name,
-      before: withSmallerCounted(withoutRepeats([...earlier, ...(known[name] ?? [])], night.now), night.now),
-    }),
-  );
+  const counted = await countNights(restored, stored.known, {
+    accepted: stored.accepted,
+    production,
+    spare,
+    mayDestroy,
+  });
+  const { known, accepted } = await revealNames(stored, [
+    ...counted.flatMap(({ now, earlier }) => [now, ...earlier]),
+    ...production.values(),
+  ]);
+  const nights = counted.map(({ name, earlier, ...night }) => ({
+    ...night,
+    of: name,
+    before: withSmallerCounted(withoutRepeats([...earlier, ...(known[name] ?? [])], night.now), night.now),
+  }));
   const lastRowsCheck = file === undefined ? undefined : (await readCheckNights(file, '/rows')).at(-1);
   const deletions = findDeletedTogether(nights, (table) => namesFiles(table, lastRowsCheck));
   const observations = new Map<string, Observation>();
@@ -114,7 +126,8 @@ async function compareAll(
     const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
     added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
   }
-  if (reports !== undefined && !isRealRestore) await rememberContents(contentsFile(reports, drill), added);
+  if (reports !== undefined && !isRealRestore)
+    await rememberWithoutNames(contentsFile(reports, drill), added, accepted);
   return observations;
 }
 
@@ -154,7 +167,7 @@ function withoutOtherTops(known: Remembered, stored: readonly StoredTarget[]): R
     stored.map(({ target }) => [target.name, splitAtTar(target.path)?.inside.split('/')[1] ?? '']),
   );
   const isOther = (top = '', { amounts }: Contents): boolean =>
-    top !== '' && Object.keys(amounts.folders ?? {}).join('/') === top;
+    top !== '' && isSameDirectory(Object.keys(amounts.folders ?? {}).join('/'), top);
   return Object.fromEntries(
     Object.entries(known).map(([name, nights]) => [
       name,

@@ -1,7 +1,9 @@
-// Turns the differences of a mount into findings. Names below its top directories are shown only on a terminal and with `--in-full`.
+// Turns the differences of a mount into findings. Private names are shown only on a terminal and with `--in-full`.
 import { leastToCover } from '../../../formats/wide-acceptances.ts';
 import type { Finding as Worded } from '../../../model/finding.ts';
-import { noteNames } from '../../../support/redaction/file-name.ts';
+import { shownDirectory } from '../../../support/redaction/directory-name.ts';
+import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';
+import { shownPath } from '../../../support/redaction/path.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { type Finding, type Judged, notCheckedFor, type Past } from '../application/findings.ts';
 import type { Assumed } from './assumed.ts';
@@ -126,16 +128,22 @@ function identify({ cause, id, pattern, files }: Difference, mount: string): Omi
 const inMount = (mount: string, path: string): string => (path === '' ? mount : `${mount}/${path}`);
 
 function toFinding(difference: Difference, mount: ComparedMount): Finding {
-  const { cause, pattern } = difference;
-  const path = pattern.replace(/(?:(?:^|\/)\*)+$/, '');
-  const isZeroedSecret = (cause === 'zeros' || cause === 'maybe-zeros') && isSecretFile(path);
-  const isOneOfMany =
-    path === pattern && !['directory', 'most', 'key', 'kind'].includes(cause) && !isZeroedSecret;
-  const isPrivate = isOneOfMany && /^[^/]+$/.test(path) && !CONFIGURATION.test(path);
-  const shown = isPrivate ? '…' : path.replace(/\/.*/s, '/…');
-  const finding = describe(difference, inMount(mount.name, shown), mount);
+  const path = difference.pattern.replace(/(?:(?:^|\/)\*)+$/, '');
+  const finding = describe(difference, inMount(mount.name, redactPath(difference, path)), mount);
   noteNames(describe(difference, inMount(mount.name, path), mount).text, finding.text);
   return { ...finding, ...identify(difference, mount.name) };
+}
+
+/** @param path the pattern without the `*` at its end */
+function redactPath({ cause, pattern }: Difference, path: string): string {
+  if (path.includes('/')) return shownFile(path);
+  // Only the comparison of owners reports a directory by itself, and it may be a hidden one of a mail store.
+  const mayBeDirectory =
+    cause === 'directory' || cause === 'most' || (cause === 'access' && path.startsWith('.'));
+  if (path !== pattern || path === '' || mayBeDirectory) return shownDirectory(path);
+  const isSecret = cause === 'key' || ((cause === 'zeros' || cause === 'maybe-zeros') && isSecretFile(path));
+  if (isSecret || CONFIGURATION.test(path)) return path;
+  return cause === 'kind' ? shownPath(path) : '…';
 }
 
 const CODES = {

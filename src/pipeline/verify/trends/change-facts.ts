@@ -9,6 +9,7 @@ import {
 import type { Finding } from '../../../model/finding.ts';
 import { findingOfChange, folderIn } from './change-finding.ts';
 import type { Compared } from './compared.ts';
+import { storedName } from './directory-names.ts';
 import { OLDER_BACKUPS } from './retention.ts';
 import { BECAUSE } from './wording/because.ts';
 import { describeNewFiles, describeNewRows, found } from './wording/changes.ts';
@@ -37,7 +38,7 @@ export function describeChanges(
       isLoss: change.isLoss && !change.isDoubt,
       ...(change.kind === 'flaws' && change.name === OLDER_BACKUPS && { isOfRepository: true as const }),
       // A bare name would accept the losses of that name in all databases and volumes.
-      ...(change.isLoss && { accept: accept(`${of}/${change.name}`) }),
+      ...(change.isLoss && { accept: accept(`${of}/${storedName({ of, kind: change.kind }, change.name)}`) }),
     }));
   const reasons = accepted.filter((one) => one.of === of && one.takenAt === now.takenAt);
   const explained = reasons

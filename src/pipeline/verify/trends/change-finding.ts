@@ -3,6 +3,7 @@ import type { Change, Contents } from '../../../model/contents.ts';
 import { displayName } from '../../../formats/display-name.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { SMALLER } from '../../../formats/released-words.ts';
+import { shownDirectory } from '../../../support/redaction/directory-name.ts';
 import { ALL, DUMP, TOP } from './count-files.ts';
 import { goneBackupIn } from './gone.ts';
 import { OLDER_BACKUPS } from './retention.ts';
@@ -15,7 +16,7 @@ export const isOfOneObject = (flaw: string): boolean => !flaw.endsWith(' files')
 
 /** Returns the parameters that stand for a counted folder. */
 export const folderIn = (name: string): { readonly folder?: string; readonly isTopLevel?: true } =>
-  name === TOP ? { isTopLevel: true } : name === ALL ? {} : { folder: name };
+  name === TOP ? { isTopLevel: true } : name === ALL ? {} : { folder: shownDirectory(name) };
 
 /** @param subject the service or volume */
 export function findingOfChange(

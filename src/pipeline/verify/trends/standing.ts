@@ -2,6 +2,7 @@
 import { coversArchived, isWide } from '../../../formats/wide-acceptances.ts';
 import type { Accepted, Change, Contents } from '../../../model/contents.ts';
 import { matchesPattern } from './accepted.ts';
+import { spanOf } from './spans.ts';
 
 /** Returns the acceptance that covers one of tonight's losses. @param all tonight's losses @param last the backup before */
 export function findStanding(
@@ -11,8 +12,10 @@ export function findStanding(
 ): Accepted | undefined {
   const gone = all.filter((one) => one.kind === kind && one.now === null).map((one) => one.name);
   const ofKind = accepted.filter((one) => one.kind === kind);
-  const isRecurring = ({ recurring = '', ofProduction, takenAt, now: leftThen }: Accepted): boolean => {
-    const matches = (one: string): boolean => matchesPattern(recurring, one);
+  const isRecurring = (consent: Accepted): boolean => {
+    const { recurring = '', ofProduction, takenAt, now: leftThen } = consent;
+    const matches = (one: string): boolean =>
+      matchesPattern(recurring, one) || spanOf(consent, last).includes(one);
     if (ofProduction || takenAt > now.takenAt || !matches(name)) return false;
     // A purged table may not vanish. An empty folder is not listed, so it looks as if it had.
     if (leftThen !== null || (kind === 'folders' && recurring === name))
@@ -22,6 +25,8 @@ export function findStanding(
     return gone.filter(matches).length === 1 || Object.keys(now.amounts[kind] ?? {}).some(matches);
   };
   return ofKind.findLast((one) =>
-    isWide(one) ? coversArchived(one, name, { accepted: ofKind, gone, last }) : !one.once && isRecurring(one),
+    isWide(one)
+      ? coversArchived(one, name, { accepted: ofKind, gone, last, span: spanOf(one, last) })
+      : !one.once && isRecurring(one),
   );
 }

@@ -1,6 +1,7 @@
 // What has to be known with a result: the run was sealed late, less was asked than in the run before, the clock went back, or its files were
 // removed too early.
 import { isShownAs } from '../../../drill/shown-text.ts';
+import { storedName } from '../../../pipeline/verify/trends/directory-names.ts';
 import { findLess, listGone } from './as-strict.ts';
 import { nameOfRule, parseDuration } from './duration.ts';
 import type { People } from './facts.ts';
@@ -154,11 +155,11 @@ const isComparable = ({ verdict, proven, earlier }: DrillResult): boolean =>
 /** Returns what evidence.yml and accepted changes ask less than before. */
 function findLaxer(now: EvidencePredicate, before: EvidencePredicate): string[] {
   const excluded = new Set(before.scope.exclusions.map(({ object }) => object));
-  const accepted = new Set(listAccepted(before).map(({ text }) => text));
+  const accepted = new Set(listAccepted(before).map(({ key }) => key));
   const paused = new Set(before.identity.pauses?.map(describePause));
   const [keep, kept] = [now.integrity.retention, before.integrity.retention];
   return [
-    ...listAccepted(now).flatMap(({ text, why }) => (accepted.has(text) ? [] : [`${text}: ${why}`])),
+    ...listAccepted(now).flatMap(({ key, text, why }) => (accepted.has(key) ? [] : [`${text}: ${why}`])),
     ...now.scope.exclusions
       .filter(({ object }) => !excluded.has(object))
       .map((one) => `no check has to cover ${one.object} until ${one.until}: ${one.reason}`),
@@ -210,8 +211,10 @@ function findNewPeople(now: People, before: People): string[] {
 
 const listAccepted = ({ plan }: EvidencePredicate) =>
   plan.drills.flatMap(({ name: drill, accepted = [] }) =>
-    accepted.map(({ of, name, because, by }) => ({
-      text: `${drill}: ${name} of ${of} may be missing`,
-      why: `${because} (${by})`,
+    accepted.map((one) => ({
+      // An older plan has the plain name of a directory, where a newer one has its id.
+      key: `${drill}: ${storedName(one, one.name)} of ${one.of}`,
+      text: `${drill}: ${one.name} of ${one.of} may be missing`,
+      why: `${one.because} (${one.by})`,
     })),
   );

@@ -47,11 +47,11 @@ test('finds each entry that is missing or arrived otherwise', async () => {
   });
 });
 
-test('names only directories at the top, and gives the other names to a person at a terminal', async () => {
+test('names only common directories at the top, and gives the other names to a person at a terminal', async () => {
   const entries = [file('scans', { type: 'directory' }), file('patients/jane/scan.pdf')];
   expect((await compare(entries)).differences).toEqual([
     finding('restored-file-missing', { path: 'scans' }),
-    finding('restored-file-missing', { path: 'patients/…' }),
+    finding('restored-file-missing', { path: '…972de3d1e7/…' }),
   ]);
   const [missing] = judgeMismatches('uploads', [
     { listed: file('patients/jane/scan.pdf'), restored: undefined },

@@ -1,5 +1,6 @@
 // Rows of which no file came back at all can't be told by their files. An empty folder beside them shows that something may be missing.
 import { posix } from 'node:path';
+import { shownDirectory } from '../../../../support/redaction/directory-name.ts';
 import type { Finding } from '../findings.ts';
 import type { SurveyedFolder } from '../survey.ts';
 import type { SampledColumn } from './find-columns.ts';
@@ -49,10 +50,10 @@ const isCalledAs = (path: string, words: readonly string[]): boolean =>
 
 /** Reports name folders at the top only. */
 function topOf(folder: string, path: string): { subject: string; directory: string; isBelow: boolean } {
-  const [top, ...below] = path.split('/');
+  const [top = '', ...below] = path.split('/');
   return {
     subject: folder,
-    directory: path === '.' ? folder : `${folder}/${top}`,
+    directory: path === '.' ? folder : `${folder}/${shownDirectory(top)}`,
     isBelow: below.length > 0,
   };
 }

@@ -1,5 +1,6 @@
 // How files of production differ, in numbers: reports name folders at the top of such a volume, and nothing below them.
 import type { Finding } from '../../../../model/finding.ts';
+import { shownDirectory } from '../../../../support/redaction/directory-name.ts';
 import { nameOf } from './entry.ts';
 import { found } from './wording.ts';
 
@@ -33,7 +34,7 @@ export const countByFolder = (
     const counts = [...Map.groupBy(inside, ({ path }) => folderOf(path))].map(([folder, all]) =>
       found('hidden-entries-differ', {
         how,
-        folder,
+        folder: folder && shownDirectory(folder),
         entries: all.reduce((sum, { within }) => sum + 1 + within, 0),
       }),
     );

@@ -2,6 +2,7 @@
 import { type Amount, type PartFact, RECENT_DAYS } from '../../../../model/part.ts';
 import { formatSeconds, roundToThousandths } from '../../../../support/clock.ts';
 import { count } from '../../../../support/count.ts';
+import { shownDirectory } from '../../../../support/redaction/directory-name.ts';
 import { formatSize } from '../../../../support/size.ts';
 import { ALL, folderOf } from '../count-files.ts';
 import type { Choice, ListedFile } from './choose.ts';
@@ -38,6 +39,7 @@ export function measureProgress({ files, chosen }: Choice, turns: Turns): Omit<P
     .flatMap(([folder, amount]) => (amount.files === 0 ? [] : { folder, ...amount }))
     .sort((a, b) => b.bytes - a.bytes);
   const rest = never.splice(NAMED_FOLDERS);
+  for (const one of never) one.folder = shownDirectory(one.folder);
   const sum = (field: keyof Amount): number => rest.reduce((all, one) => all + one[field], 0);
   if (rest.length > 0) never.push({ folder: ALL, files: sum('files'), bytes: sum('bytes'), isWhole: false });
   return {

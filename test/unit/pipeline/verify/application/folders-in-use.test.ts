@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { judgeFolders } from '../../../../../src/pipeline/verify/application/folders-in-use.ts';
 import { folderCollector } from '../../../../../src/pipeline/verify/application/survey.ts';
 import { openNights } from '../../../../support/past.ts';
+import { shownDirectory } from '../../../../../src/support/redaction/directory-name.ts';
 
 const DAY = 86_400_000;
 const COPIED = Date.UTC(2026, 11, 20, 3);
@@ -83,7 +84,7 @@ test('does not check a folder that only ever got a file a week', async () => {
 const EMPTY_MODS = {
   code: 'top-directories-empty',
   subject: 'data',
-  params: { directories: ['mods'], more: 0 },
+  params: { directories: [shownDirectory('mods')], more: 0 },
 };
 
 test('names each empty folder at the top, whatever it is called', async () => {
