@@ -1,6 +1,7 @@
 // Tests of commands that start a server or many processes, or leave the main paths. They leave `npm test`, and CI runs them for each change as the project `slow`.
 export const SLOW: readonly string[] = [
   'cli/clean-runs',
+  'cli/directory-names',
   'cli/docs',
   'cli/jobs',
   'cli/mistakes',

@@ -4,6 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { writeEarlierResults } from '../../pipeline/report/earlier-results.ts';
 import { digestOfContents } from '../../pipeline/verify/trends/remembered.ts';
 import { readAccepted } from '../../pipeline/verify/trends/accepted.ts';
+import { hideAccepted } from '../../pipeline/verify/trends/directory-names.ts';
 import { recordObjectives } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
 import type { RunOptions } from '../../drill/runtime.ts';
@@ -163,7 +164,7 @@ async function buildPlan(
           }),
           ...(formerly !== undefined && { formerly }),
           ...(contents !== undefined && { contents }),
-          ...(accepted.length > 0 && { accepted: [...accepted] }),
+          ...(accepted.length > 0 && { accepted: accepted.map(hideAccepted) }),
         };
       }),
     ),
