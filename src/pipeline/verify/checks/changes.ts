@@ -14,7 +14,7 @@ import { found as foundChange } from '../trends/wording/changes.ts';
 import { DOES_NOT_PROVE, found, nameOfCheck } from '../trends/wording/comparison.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Check, Observation } from '../../../model/check.ts';
-import type { Change, Contents } from '../../../model/contents.ts';
+import { type Change, type Contents, hasMoreThanSize, isCountedAlike } from '../../../model/contents.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notChecked, unproven } from '../../../model/observation.ts';
 import { SMALLER } from '../../../formats/released-words.ts';
@@ -23,8 +23,9 @@ import { reasonOf } from '../../../support/errors.ts';
 import { isSameDirectory } from '../../../support/redaction/directory-name.ts';
 import { noteNames, shownFile } from '../../../support/redaction/file-name.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
+import { countFurther } from './count-further.ts';
 import { countedServices } from './counted-services.ts';
-import { countNights, doubtEdits, hasMoreThanSize, isCountedAlike, withSmallerCounted } from './earlier.ts';
+import { countNights, doubtEdits, withSmallerCounted } from './earlier.ts';
 import { findLostBackups } from './lost-backups.ts';
 import { productionOf } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
@@ -92,7 +93,7 @@ async function compareAll(
   const observations = new Map<string, Observation>();
   const added: Record<string, readonly Contents[]> = {};
   for (const { of, now, before, problem: unreadable, smaller = [], isTruncated } of nights) {
-    const compared: Compared = {
+    const first: Compared = {
       of,
       now,
       before,
@@ -102,6 +103,8 @@ async function compareAll(
       deletions: deletions.filter((one) => one.of === of),
       isUpgrade: isUpgrade(restored.session),
     };
+    const { problem, ...further } = await countFurther(restored, first, { spare, mayDestroy });
+    const compared: Compared = { ...first, ...further };
     const {
       gone,
       retained,
@@ -111,7 +114,11 @@ async function compareAll(
     // People often copy only the newest backup to a new machine.
     const changes = [...(isRealRestore && !gone ? [] : ofRepository), ...listed];
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
-    const notes = [problems.get(of) ?? [], isCut ? locateSmaller(of, smaller) : []].flat();
+    const notes = [
+      problems.get(of) ?? [],
+      problem === undefined ? [] : found('earlier-backup-unusable', { subject: of, error: problem }),
+      isCut ? locateSmaller(of, smaller) : [],
+    ].flat();
     const observed =
       whyUnproven(restored, compared, changes, unreadable) ??
       observeChanges(accept, compared, changes, notes);
@@ -124,7 +131,7 @@ async function compareAll(
     });
     // What the repository has lost is not a loss of this backup.
     const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
-    added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
+    added[of] = [...compared.before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
   }
   if (reports !== undefined && !isRealRestore)
     await rememberWithoutNames(contentsFile(reports, drill), added, accepted);

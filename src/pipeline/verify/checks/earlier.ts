@@ -32,8 +32,6 @@ import { countedServices } from './counted-services.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
-export { hasMoreThanSize, isCountedAlike };
-
 /** From then on, the rule knows what is usual. */
 export const NIGHTS = 8;
 

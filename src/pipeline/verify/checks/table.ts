@@ -365,6 +365,7 @@ export const CHECKS: readonly CheckRow[] = [
       'pipeline/verify/trends/standing.ts',
       'pipeline/verify/trends/count-files.ts',
       'pipeline/verify/checks/earlier.ts',
+      'pipeline/verify/checks/count-further.ts',
       'pipeline/verify/trends/compare.ts',
       'pipeline/verify/trends/judge.ts',
       'pipeline/verify/trends/gone.ts',

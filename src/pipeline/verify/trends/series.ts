@@ -118,7 +118,7 @@ export function judgeFall(
   const growsSlowly = had <= lowest * (1 + ms / DAY / 60);
   if (numbers.length < KNOWN_AFTER) {
     // Once all backups are counted, they have to decide: otherwise sessions and caches would raise alarms all through the first week.
-    const isUnlikeThem = hasNeverFallen && (left * 3 < had * 2 || (growsSlowly && numbers.length > 1));
+    const isUnlikeThem = hasNeverFallen && (left < had * 0.6 || (growsSlowly && numbers.length > 1));
     const isSuspect = isUnusual && (hasUncounted || isUnlikeThem);
     const fall = judged(isDecimated && had - left > FEW, BECAUSE.shortHistory(numbers.length), isSuspect);
     return fall && !fall.isRed ? { ...fall, hasShortHistory: true } : fall;

@@ -65,6 +65,8 @@ async function compare(
       data: { entries: new Map([['uploads', { counted: countFiles(item.entries) }]]) },
       servers: new Map(),
       session: { stacks: [], leftOut: new Set() },
+      drill: {},
+      seconds: 1,
     } as unknown as RestoredStacks,
     { drillFile: join(directory, 'shop.drill.yml'), reports: directory },
   );
@@ -89,6 +91,86 @@ test('a dump is not checked if only the size of the earlier one is known', async
   expect(await Promise.all(checks.map((check) => runCheck(check)))).toMatchObject([
     { notChecked: true, required: false, reasons: [{ code: 'only-size-compared' }] },
   ]);
+});
+
+describe('a fall that only a short history would excuse', () => {
+  /** As with tar files, the first drill lists only one earlier backup. @param files the newest first */
+  function archives(files: readonly number[], day = 20): ReturnType<typeof nightOf> {
+    const [own = 0, ...others] = files;
+    const earlier = () => (others.length === 0 ? [] : [archives(others, day - 1)]);
+    return Object.assign(nightOf(day, own, earlier), { isSlow: true });
+  }
+
+  test('is judged by more of the stored backups, which the next drill remembers', async () => {
+    expect(await compare(archives([80, 100, 99, 98, 97, 96, 95, 94, 93, 92, 91]))).toMatchObject({
+      result: 'fail',
+      comparison: { counted: 8 },
+    });
+    expect((await readContents(contentsFile(directory, 'shop')))['uploads']).toHaveLength(9);
+  });
+
+  test('passes if they show that the number varies', async () => {
+    expect(await compare(archives([80, 100, 70, 95]))).toMatchObject({
+      result: 'pass',
+      comparison: { counted: 3 },
+    });
+  });
+
+  test('is the only reason to count more', async () => {
+    expect(await compare(archives([99, 100, 70, 95]))).toMatchObject({
+      result: 'pass',
+      comparison: { counted: 1 },
+    });
+  });
+
+  test('is a doubt if the others can’t be read', async () => {
+    const locked = nightOf(19, 100, () => {
+      throw new Error('repository is locked');
+    });
+    expect(
+      await compare(
+        Object.assign(
+          nightOf(20, 80, () => [locked]),
+          { isSlow: true },
+        ),
+      ),
+    ).toMatchObject({
+      result: 'unproven',
+      required: true,
+      reasons: [
+        { code: 'folder-lost-files', is: 'doubt', params: { because: BECAUSE.shortHistory(1) } },
+        { code: 'earlier-backup-unusable', is: 'remark' },
+      ],
+    });
+  });
+
+  test.for([
+    [1, 'pass'],
+    [2, 'unproven'],
+  ] as const)('in a run that must not load a dump, with %i earlier ones: %s', async ([stored, result]) => {
+    const dump = (day: number): object => ({
+      ...nightOf(day, 40, () => (day > 20 - stored ? [dump(day - 1)] : [])),
+      kind: 'file',
+    });
+    const night = (day: number, orders: number) => {
+      const target = { kind: 'dump', name: 'db', path: '/shop.sql', from: { restic: '/backups' } };
+      const counted = { amounts: { tables: { orders } }, flaws: {} };
+      const [check] = hasAllOfBefore(
+        {
+          found: { stored: [{ target, item: dump(day), store: {} }] },
+          data: { entries: new Map([['db', { kind: 'dump', counted }]]) },
+          servers: new Map(),
+          session: { stacks: [], leftOut: new Set() },
+          drill: {},
+          seconds: 1,
+        } as unknown as RestoredStacks,
+        { drillFile: join(directory, 'shop.drill.ts'), reports: directory, mayDestroy: false },
+      );
+      return check && runCheck(check);
+    };
+    await night(19, 900);
+    expect(await night(20, 700)).toMatchObject({ result, required: true, comparison: { counted: 1 } });
+  });
 });
 
 test('the first backup has nothing to be compared with', async () => {
