@@ -1,6 +1,7 @@
 // Makes the projects of vitest from the table of test/schedule/projects.ts.
 // Node.js loads the modules itself, as in the program: a test that imports a source gets its file in dist/.
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { ResultReporter } from './test/schedule/full/reporter.ts';
 import { pathWithGnuTar } from './test/schedule/gnu-tar.ts';
 import { InOrderOfTable } from './test/schedule/order.ts';
 import { HANG_LIMIT, patternsOf, PROJECTS, type Tests } from './test/schedule/projects.ts';
@@ -63,7 +64,7 @@ export default defineConfig({
     sequence: { sequencer: InOrderOfTable },
     experimental: { viteModuleRunner: false, nodeLoader: false },
     // In this order, the totals come last.
-    reporters: [new SkippedReporter(), 'default'],
+    reporters: [new ResultReporter(), new SkippedReporter(), 'default'],
     projects: [...scheduled, DRILLS].map((test) => ({ extends: true, test })),
   },
 });

@@ -26,7 +26,7 @@ for (const file of files('*.py'))
     process.exitCode = 1;
   }
 
-const { error, status } = spawnSync('shellcheck', files('*.sh', '.ci/run', '.ci/nightly', '.ci/weekly'), {
+const { error, status } = spawnSync('shellcheck', files('*.sh', '.ci/run', '.ci/full'), {
   stdio: 'inherit',
 });
 if (error) {

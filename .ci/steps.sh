@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What .ci/run, .ci/nightly and .ci/weekly share. Every step runs, even if an earlier one failed; the last line is `N passed, N failed`, counted in steps.
+# The environment and the programs that .ci/run and .ci/full need, and the steps of .ci/run. Every step runs, even if an earlier one failed; the last line is `N passed, N failed`, counted in steps.
 
 # As CI systems do. Programs print differently then, and tests install servers and browsers, too.
 export CI=true

@@ -66,20 +66,12 @@ test('every built-in drill has a tag that a step runs', async () => {
   expect(drills.filter(({ tags }) => !tags.some(isRun))).toEqual([]);
 });
 
-test('a project of several days has each of its shares on one of them', () => {
-  const shares = TIMES.flatMap(stepsAt).filter(({ name }) => name === 'methods');
-  expect(shares.map(({ command }) => command)).toEqual([
-    'npm test -- --project methods --shard 1/2',
-    'npm test -- --project methods --shard 2/2',
-  ]);
-});
-
 test('the scripts are refused a time that the table does not have', async () => {
-  const args = [...WITH_SOURCES, 'test/schedule/print-steps.ts', 'mondy'];
+  const args = [...WITH_SOURCES, 'test/schedule/print-steps.ts', 'chnage'];
   expect(await execa(process.execPath, args, { cwd: ROOT, reject: false })).toMatchObject({
     exitCode: 64,
     stdout: '',
-    stderr: expect.stringMatching(/expected one of .*monday.*, got "mondy"/),
+    stderr: expect.stringMatching(/expected one of .*change.*, got "chnage"/),
   });
 });
 

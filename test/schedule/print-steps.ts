@@ -1,4 +1,4 @@
-// For the scripts of .ci/: prints the steps of the time that the argument names, one a line, with a tab between name and command.
+// For .ci/run: prints the steps of the time that the argument names, one a line, with a tab between name and command.
 import { TIMES } from './projects.ts';
 import { stepsAt } from './steps.ts';
 

@@ -2,24 +2,13 @@
 import { RARELY } from './rarely.ts';
 import { SLOW } from './slow.ts';
 
-export const WEEKDAYS = [
-  'monday',
-  'tuesday',
-  'wednesday',
-  'thursday',
-  'friday',
-  'saturday',
-  'sunday',
-] as const;
-
-/** `quick` is `npm test`. CI runs `quick` and `change` for each change. */
-export const TIMES = ['quick', 'change', 'night', ...WEEKDAYS] as const;
+/** `npm test` runs `quick`, `.ci/run` also `change`, and `.ci/full` all three. */
+export const TIMES = ['quick', 'change', 'full'] as const;
 export type Time = (typeof TIMES)[number];
 
 /** A project of vitest. */
 export interface Tests {
-  /** With several days, each day has a share of the files. */
-  readonly when: Time | readonly Time[];
+  readonly when: Time;
   /** Patterns below `test/`, without `.test.ts`. */
   readonly files: readonly string[];
   /** How many files run at a time. A swarm waits for half of its time, but a drill's time is measured. */
@@ -103,90 +92,90 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     afterwards: ['total-loss', 'single-manager'].map((drill) => `node .ci/check-report.mjs ${drill}`),
   },
 
-  'nightly-drills': { when: 'night', tag: 'nightly' },
+  'nightly-drills': { when: 'full', tag: 'nightly' },
   // Engine, nodes and swarm.
-  lab: { when: 'night', files: ['lab/**/*'], workers: 2, lab: 'open-lab' },
+  lab: { when: 'full', files: ['lab/**/*'], workers: 2, lab: 'open-lab' },
   // Each check, on a swarm with things broken on purpose; that no secret is shown.
-  controls: { when: 'night', files: ['controls/**/*'], workers: 2, lab: 'open-lab' },
+  controls: { when: 'full', files: ['controls/**/*'], workers: 2, lab: 'open-lab' },
   // One drill with the real server of each data store, from `init` on. Building their images takes too long for each change.
-  stores: { when: 'night', files: ['stores/*'], workers: 1 },
+  stores: { when: 'full', files: ['stores/*'], workers: 1 },
   // A dump alone, of each server and in each format; upgrade rehearsals.
-  dumps: { when: 'night', files: ['dumps/*'], workers: 1 },
+  dumps: { when: 'full', files: ['dumps/*'], workers: 1 },
   // Random sequences of real restores, kills, rollbacks and writes of the owner.
-  'restore-sequences': { when: 'night', files: ['restore/sequences/*'], workers: 1 },
+  'restore-sequences': { when: 'full', files: ['restore/sequences/*'], workers: 1 },
   // Drills of a backup job: the example from the package, its TypeScript twin, a decoy repository.
-  'backup-jobs': { when: 'night', files: ['backup-jobs/*'], workers: 1 },
+  'backup-jobs': { when: 'full', files: ['backup-jobs/*'], workers: 1 },
   // `swarm-drill manifest` on a production host: as root, as a user, over ssh, killed, and in a swarm.
-  manifest: { when: 'night', files: ['manifest/*'], workers: 1 },
+  manifest: { when: 'full', files: ['manifest/*'], workers: 1 },
   // The commands and files of the manual, as they are printed.
-  manual: { when: 'night', files: ['manual/**/*'], workers: 1 },
+  manual: { when: 'full', files: ['manual/**/*'], workers: 1 },
   // Every report page in a browser: accessibility, narrow screens.
-  pages: { when: 'night', files: ['pages/**/*'], workers: 2, limit: 120 },
+  pages: { when: 'full', files: ['pages/**/*'], workers: 2, limit: 120 },
   // That `total-loss` takes no longer than in the last release.
-  speed: { when: 'night', bench: 'commits' },
+  speed: { when: 'full', bench: 'commits' },
 
   // Each backup method with good and bad input; `swarm backup` and `swarm restore` on real swarms.
-  methods: { when: ['monday', 'tuesday'], files: ['methods/**/*'], workers: 2, lab: 'open-methods-lab' },
+  methods: { when: 'full', files: ['methods/**/*'], workers: 2, lab: 'open-methods-lab' },
   // Each way to break a swarm: its proof and its undo.
-  disasters: { when: 'monday', files: ['disasters/**/*'], workers: 2, lab: 'open-lab' },
+  disasters: { when: 'full', files: ['disasters/**/*'], workers: 2, lab: 'open-lab' },
   // Drills side by side, and on several engines.
-  jobs: { when: 'tuesday', files: ['jobs/**/*'], workers: 1, lab: 'open-lab' },
+  jobs: { when: 'full', files: ['jobs/**/*'], workers: 1, lab: 'open-lab' },
   // The drills of single failures, also with the mistake that people make.
-  scenarios: { when: 'wednesday', files: ['scenarios/**/*'], workers: 2, lab: 'open-versions-lab' },
+  scenarios: { when: 'full', files: ['scenarios/**/*'], workers: 2, lab: 'open-versions-lab' },
   // Images as their makers start them, with good backups; servers that refuse what the drill itself asks.
-  images: { when: 'wednesday', files: ['stores/images/*'], workers: 1 },
+  images: { when: 'full', files: ['stores/images/*'], workers: 1 },
   'weekly-drills': {
-    when: 'thursday',
+    when: 'full',
     tag: 'weekly',
     afterwards: ['node .ci/versions-table.mjs reports/latest'],
   },
   // What docs/reference/swarm-facts.md states, on each engine version.
-  facts: { when: 'thursday', files: ['facts/**/*'], workers: 2, lab: 'open-versions-lab' },
+  facts: { when: 'full', files: ['facts/**/*'], workers: 2, lab: 'open-versions-lab' },
   // Real restores: of Gitea, of a swarm, over ssh, onto data, and with kills and full disks.
-  'restore-more': { when: ['wednesday', 'thursday', 'friday'], files: ['restore/more/*'], workers: 1 },
+  'restore-more': { when: 'full', files: ['restore/more/*'], workers: 1 },
   // Four real backup jobs, as they are and with each kind of gap.
-  'backup-jobs-real': { when: 'tuesday', files: ['backup-jobs/real/*'], workers: 1 },
+  'backup-jobs-real': { when: 'full', files: ['backup-jobs/real/*'], workers: 1 },
   // Each failure of `disaster`: on the example, with a mistake that turns it red, and twice with the four real jobs.
-  failures: { when: ['monday', 'friday', 'sunday'], files: ['failures/*'], workers: 1, limit: 3600 },
+  failures: { when: 'full', files: ['failures/*'], workers: 1, limit: 3600 },
   // What else can be wrong with the shop's backup, a drill for each.
-  'own-backup-more': { when: 'friday', files: ['own-backup/more/**/*'], workers: 1 },
+  'own-backup-more': { when: 'full', files: ['own-backup/more/**/*'], workers: 1 },
   // Dumps and archives with options that a seed draws; each must be restored as with its own tool.
-  options: { when: 'friday', files: ['options/**/*'], workers: 2, limit: 60 },
+  options: { when: 'full', files: ['options/**/*'], workers: 2, limit: 60 },
   // PostgreSQL's regression database and what real migrations create: a plain dump and restore passes both kinds of drill.
-  'conformance-real': { when: 'friday', files: ['conformance/real/*'], workers: 1 },
+  'conformance-real': { when: 'full', files: ['conformance/real/*'], workers: 1 },
   // Projects of `docker compose` in several shapes, with whole backups and with broken ones.
-  compose: { when: 'saturday', files: ['compose/*'], workers: 1 },
+  compose: { when: 'full', files: ['compose/*'], workers: 1 },
   // Restore scripts and pages in the shape of public ones, as they are and with a mistake.
-  runbooks: { when: 'saturday', files: ['runbooks/*'], workers: 1 },
+  runbooks: { when: 'full', files: ['runbooks/*'], workers: 1 },
   // What `init` asks and writes for runbooks and backup jobs in the shape of public ones, and whether that recovers.
-  init: { when: 'saturday', files: ['init/*'], workers: 1 },
+  init: { when: 'full', files: ['init/*'], workers: 1 },
   // An ordinary user with Docker and a registry: messages, pulls, drills, what stays; the containerd image store; untested versions.
   docker: {
-    when: 'saturday',
+    when: 'full',
     files: ['docker/**/*'],
     workers: 1,
     limit: 600,
     env: { SWARM_DRILL_OFFLINE: '' },
   },
   // Drills and a real restore in a slow guest whose kernel has IPVS.
-  ipvs: { when: 'sunday', files: ['ipvs/*'], workers: 1 },
+  ipvs: { when: 'full', files: ['ipvs/*'], workers: 1 },
   // The installed package: on the oldest Node.js, and in each kind of project.
-  'node-versions': { when: 'saturday', files: ['node-versions/*'], workers: 1, limit: 900 },
+  'node-versions': { when: 'full', files: ['node-versions/*'], workers: 1, limit: 900 },
   // Real Gitea, MediaWiki and DokuWiki: two good nights, and each damage on a first night.
-  'applications-more': { when: 'sunday', files: ['applications/more/*'], workers: 1 },
+  'applications-more': { when: 'full', files: ['applications/more/*'], workers: 1 },
   // Real applications with a manifest: five good nights, and each faulty backup job on a first night.
   'applications-manifest': {
-    when: ['monday', 'wednesday', 'saturday'],
+    when: 'full',
     files: ['applications/manifest/*'],
     workers: 1,
   },
   // `swarm-drill manifest` with each data store, and beside writers and migrations.
-  'manifest-more': { when: 'saturday', files: ['manifest/more/*'], workers: 1 },
+  'manifest-more': { when: 'full', files: ['manifest/more/*'], workers: 1 },
   // The other backups of the data stores, cut and lacking ones, and physical backups.
-  'stores-more': { when: 'sunday', files: ['stores/more/*'], workers: 1 },
+  'stores-more': { when: 'full', files: ['stores/more/*'], workers: 1 },
   // Tests of the other projects that take long and rarely break, and what every release wrote.
   rarely: {
-    when: 'sunday',
+    when: 'full',
     files: [...Object.keys(RARELY), 'released/stored'],
     workers: 2,
     limit: 120,
@@ -196,7 +185,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
 
 /** Returns the names of the projects that run at this time, in their order. */
 export const projectsAt = (time: Time): string[] =>
-  Object.entries(PROJECTS).flatMap(([name, { when }]) => ([when].flat().includes(time) ? name : []));
+  Object.entries(PROJECTS).flatMap(([name, { when }]) => (when === time ? name : []));
 
 /** Returns the patterns of a project's files for vitest, from the top of the clone. */
 export function patternsOf({ files }: Tests): { include: string[]; exclude: string[] } {

@@ -15,7 +15,7 @@ export class SkippedReporter implements Reporter {
       .flatMap((module) => [...module.children.allTests('skipped')])
       .filter((test) => !isFiltered || test.meta().lacks !== undefined);
     // .ci/steps.sh collects the lines that begin with `skipped`.
-    for (const [reason, tests] of Map.groupBy(skipped, reasonOf)) {
+    for (const [reason, tests] of Map.groupBy(skipped, whySkipped)) {
       const [file, ...others] = new Set(tests.map(({ module }) => module.relativeModuleId));
       const files = others.length > 0 ? `${file} and ${count(others.length, 'more file')}` : file;
       this.#vitest?.logger.log(`skipped: ${count(tests.length, 'test')}, ${reason} (${files})`);
@@ -23,7 +23,7 @@ export class SkippedReporter implements Reporter {
   }
 }
 
-function reasonOf(test: TestCase): string {
+export function whySkipped(test: TestCase): string {
   const { lacks } = test.meta();
   if (lacks !== undefined) return `because this machine lacks ${lacks}`;
   return test.module.state() === 'failed' ? 'after a failure in the same file' : 'without a reason';

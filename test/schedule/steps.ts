@@ -10,17 +10,15 @@ export interface Step {
 export function stepsAt(time: Time): Step[] {
   // As a newcomer types it.
   if (time === 'quick') return [{ name: 'tests', command: 'npm test' }];
-  return projectsAt(time).flatMap((name) => stepsOf(name, PROJECTS[name] as Project, time));
+  return projectsAt(time).flatMap((name) => stepsOf(name, PROJECTS[name] as Project));
 }
 
-function stepsOf(name: string, project: Project, time: Time): Step[] {
+export function stepsOf(name: string, project: Project): Step[] {
   if ('bench' in project) return [{ name, command: `npm run bench -- ${project.bench}` }];
   if ('tag' in project)
     return [
       { name, command: `npm run drill -- --tag ${project.tag}` },
       ...(project.afterwards ?? []).map((command) => ({ name: `reports of ${name}`, command })),
     ];
-  const days = [project.when].flat();
-  const share = days.length > 1 ? ` --shard ${days.indexOf(time) + 1}/${days.length}` : '';
-  return [{ name, command: `npm test -- --project ${name}${share}` }];
+  return [{ name, command: `npm test -- --project ${name}` }];
 }
