@@ -14,12 +14,14 @@ export interface Tool {
   readonly needs: 'running' | 'stopped' | 'set-up';
   /** The image with programs that the service's own may lack. */
   readonly helper?: ImageRecipe;
+  /** Looks at the backup where it is stored, before a real restore changes anything. @throws DrillError `usage` if a person has to choose */
+  inspect?(backup: StoredBackup): Promise<void>;
   /** @throws DrillError a finding for a backup that is not whole; as `Restoring` */
   restore(restoring: Restoring): Promise<void>;
 }
 
-/** One backup on its way into one service. */
-export interface Restoring {
+/** A backup with what its restore target says about it. */
+interface ChosenBackup {
   readonly service: Described & {
     readonly name: string;
     readonly mounts: readonly { readonly kind: string; readonly target: string }[];
@@ -30,6 +32,19 @@ export interface Restoring {
   readonly entries: Iterable<{ readonly path: string }>;
   /** The database or bucket that the entry names. */
   readonly into: string | undefined;
+  /** The branch of the server's log that the entry names. */
+  readonly timeline?: number | undefined;
+}
+
+export interface StoredBackup extends ChosenBackup {
+  /** Returns a file of `entries`, as it is stored. */
+  readonly read: (path: string) => Promise<Buffer>;
+  /** Returns a text file that the service mounts from this machine, by its path in the container. */
+  readonly readMounted: (path: string) => string | undefined;
+}
+
+/** One backup on its way into one service. */
+export interface Restoring extends ChosenBackup {
   /** Returns the first bytes of a file, without encryption and compression; undefined for a folder, and for a tar of one. */
   readonly start: () => Promise<Buffer | undefined>;
   /** Puts the file or folder where the programs find it. @returns its path there, which they also have as `$BACKUP` */

@@ -11,7 +11,11 @@ export interface WalPosition {
 export const isHistory = (name: string): boolean => /^[0-9A-F]{8}\.history$/.test(name);
 export const isSegment = (name: string): boolean => /^[0-9A-F]{24}$/.test(name);
 
-const bytesOf = (lsn: string): bigint => {
+export const historyName = (timeline: number): string =>
+  `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
+
+/** Returns an LSN as a number. */
+export const bytesOf = (lsn: string): bigint => {
   const [high = '', low = ''] = lsn.split('/');
   return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
 };

@@ -22,6 +22,8 @@ export interface LoadTarget {
   readonly by: Tool | ToolLine;
   /** The bucket, database or stanza that the entry names. */
   readonly into: string | undefined;
+  /** The branch of the server's log that the entry names. */
+  readonly timeline?: number;
   /** The volume for a copy of the backup, and where the service has it; undefined for a command that reads its input. */
   readonly copy: { readonly volume: string; readonly at: string } | undefined;
   readonly from: StoreSource;
@@ -57,7 +59,7 @@ export function findLoadTarget(
   return { kind: 'load', name, service, services: [service.fullName], by, ...fields, copy, from };
 }
 
-type Fields = Pick<LoadTarget, 'path' | 'by' | 'into'>;
+type Fields = Pick<LoadTarget, 'path' | 'by' | 'into' | 'timeline'>;
 
 function readLoad(name: string, entry: Of<'load'>, service: ServiceFacts): Fields {
   const { load: path, with: command, stopped, into } = entry;
@@ -91,5 +93,10 @@ function readPhysical(
       `Under \`restore\` in the drill file, replace "${name}" with the name of the ${of} service that was backed up.`,
     );
   const values: Readonly<Record<string, unknown>> = entry;
-  return { path: values[field] as string, by: tool, into: values[intoField ?? ''] as string | undefined };
+  return {
+    path: values[field] as string,
+    by: tool,
+    into: values[intoField ?? ''] as string | undefined,
+    ...('timeline' in entry && entry.timeline !== undefined && { timeline: entry.timeline }),
+  };
 }

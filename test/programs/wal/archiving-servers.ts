@@ -75,11 +75,16 @@ export class ArchivingServers implements AsyncDisposable {
   }
 
   /** Restores `base` as the Postgres manual says, with production's archive settings. */
-  async restoreByHand(server: string, settings: string, work: () => Promise<unknown>): Promise<void> {
-    await this.sh(`cp -a base ${server} && touch ${server}/recovery.signal`);
+  async restoreByHand(
+    server: string,
+    work: () => Promise<unknown>,
+    { settings = '', isStandby = false } = {},
+  ): Promise<void> {
+    await this.sh(`cp -a base ${server} && touch ${server}/${isStandby ? 'standby' : 'recovery'}.signal`);
     const recovery = `restore_command = 'cp ${this.archive}/%f %p'\nrecovery_target_action = promote`;
     await this.configure(server, `${recovery}\n${settings}`);
     await this.whileRunning(server, async () => {
+      if (isStandby) await this.sh(`pg_ctl -D ${server} -w promote`);
       await waitUntil('the promotion', async () =>
         (await this.sql('SELECT pg_is_in_recovery()')) === 'f' ? { done: true } : { notYet: 'it recovers' },
       );
@@ -87,15 +92,24 @@ export class ArchivingServers implements AsyncDisposable {
     });
   }
 
-  /** Has swarm-drill replay the archive on a copy of a base backup. */
-  async replay(server: string, { backup = 'base' } = {}): Promise<void> {
-    await this.sh(`rm -rf ./${server} && cp -a ${backup} ${server}`);
+  /** Has swarm-drill replay the archive on a copy of `base`. */
+  async replay(server: string, { timeline }: { readonly timeline?: number } = {}): Promise<void> {
+    await this.sh(`rm -rf ./${server} && cp -a base ${server}`);
     const run: Restoring['run'] = ({ command, env }) => this.sh(command as string, env);
-    await replayWal({ run } as Restoring, { path: join(this.#directory, server), owner: String(NOBODY) });
+    await replayWal({ run, timeline } as Restoring, {
+      path: join(this.#directory, server),
+      owner: String(NOBODY),
+    });
+  }
+
+  /** Returns how many orders such a replay restores. */
+  async restoreOrders(options: { readonly timeline?: number } = {}): Promise<number> {
+    await this.replay('counted', options);
+    return this.#countOrders('counted');
   }
 
   /** Starts the server without archiving. */
-  async countOrders(server: string): Promise<number> {
+  async #countOrders(server: string): Promise<number> {
     await this.configure(server, 'archive_mode = off');
     return Number(await this.whileRunning(server, () => this.sql('SELECT count(*) FROM orders')));
   }

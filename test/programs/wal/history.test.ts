@@ -11,6 +11,5 @@ test('lets an old base backup reach the commits after a restore', needs('Postgre
 
   await servers.whileRunning('restored', () => servers.addOrders(100));
   expect(await servers.archived()).toContain('00000002.history');
-  await servers.replay('again');
-  expect(await servers.countOrders('again')).toBe(110);
+  expect(await servers.restoreOrders()).toBe(110);
 });

@@ -1,9 +1,17 @@
 // The tools that back up the files of a Postgres server, and what tells their folders.
+import { z } from 'zod';
 import { textField } from '../../dumps.ts';
 import { foldersWith } from '../../find-backups.ts';
 import type { PhysicalBackup } from '../../physical-backup.ts';
 import { BARMAN } from './barman.ts';
 import { PGBACKREST } from './pgbackrest.ts';
+
+const timeline = z
+  .int()
+  .min(1)
+  .max(2 ** 32 - 1)
+  .optional()
+  .describe("production's timeline, if another server has archived one too. Default: the newest");
 
 export const POSTGRES_BACKUPS = [
   {
@@ -12,6 +20,7 @@ export const POSTGRES_BACKUPS = [
     fields: {
       pgbackrest: textField.describe('path of the repository in the backup'),
       stanza: textField.optional().describe('if the repository has several'),
+      timeline,
     },
     intoField: 'stanza',
     tool: PGBACKREST,
@@ -20,7 +29,7 @@ export const POSTGRES_BACKUPS = [
   {
     name: 'Barman',
     field: 'barman',
-    fields: { barman: textField.describe('path of the Barman directory for this server') },
+    fields: { barman: textField.describe('path of the Barman directory for this server'), timeline },
     tool: BARMAN,
     findBackups: (files) => foldersWith(files, /\/wals\/[^/]*xlog\.db$|\/meta\/[^/]+-backup\.info$/, 2),
   },

@@ -17,6 +17,7 @@ import { judgePlaces } from './obstacles-targets.ts';
 import { judgeUse } from './obstacles-containers.ts';
 import { isReady, machinesOf, mayRunOn, placeAllOn, placeInSwarm, type Placement } from './placement.ts';
 import { describePlace, listPlaces, type Place } from './places.ts';
+import { inspectBackups } from './inspect-backups.ts';
 import { judgeRequirements } from './requirements.ts';
 import { judgeDisks, judgePorts } from './room.ts';
 import { note, ok, type Row, type Section, stop } from './row.ts';
@@ -80,7 +81,12 @@ export async function makePlan(
   const sections = [
     {
       title: 'Backup',
-      rows: [...(await describeFound(job)), ...describeGaps(gaps), ...(await describeDrills(job, reports))],
+      rows: [
+        ...(await describeFound(job)),
+        ...(await inspectBackups(job)),
+        ...describeGaps(gaps),
+        ...(await describeDrills(job, reports)),
+      ],
     },
     {
       title: 'Services',

@@ -98,7 +98,7 @@ async function prepare(
   tool: Tool,
   limit: Seconds,
 ): Promise<Restoring> {
-  const { name, service, into, copy } = one.target;
+  const { name, service, into, timeline, copy } = one.target;
   const isRunning = tool.needs === 'running';
   if (isRunning) await awaitSetUp(session, service, limit);
   const login = isRunning ? await readLogin(session, service) : {};
@@ -129,6 +129,7 @@ async function prepare(
   return {
     service,
     into,
+    timeline,
     path: one.item.path,
     entries: one.item.entries,
     start: () => readBeginning(one),
