@@ -101,7 +101,7 @@ async function findNearest(
       const isTop = above === '' && at === '/';
       return (show) => {
         const directory = isTop ? 'its top directory' : showAt(show);
-        const some = names.slice(0, 5).map((one) => (isTop ? one : show(one)));
+        const some = names.slice(0, 5).map((one) => show(one));
         if (names.length > 5) some.push(`and ${names.length - 5} more`);
         return some.length === 0
           ? `nothing in ${directory}`

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { DUMPS } from '../../databases/all.ts';
 import { ownDatabaseOf } from '../../databases/recognise.ts';
 import { isTar, withoutEncryption } from '../../support/file-extensions.ts';
+import { shownDirectory } from '../../support/redaction/directory-name.ts';
 import type { StoredFile, StoredItem } from '../../sources/store.ts';
 import { HOUR } from '../../support/dates-in-names.ts';
 import { databasesOf } from '../../project/compose/connections.ts';
@@ -199,7 +200,9 @@ async function foldersBeside(
   return others
     .filter(({ type }) => type === 'directory')
     .map(({ path }) => {
-      const [pattern = path] = seriesOf([path]);
+      // These are the top-level directories of the volume.
+      const [series = path] = seriesOf([path]);
+      const pattern = posix.join(posix.dirname(series), shownDirectory(posix.basename(series)));
       return {
         path,
         pattern,

@@ -227,7 +227,7 @@ in-progress large-object long-running low-level multi-volume no-op non-blocking 
 non-string non-system non-zero on-disk one-byte out-of-memory out-of-order point-in-time pre-existing re-open read-only read-write real-time
 run-time self-signed server-side set-returning single-user super-block system-wide time-based two-phase unix-domain up-to-date user-defined vice-versa
 user-specified write-ahead write-protected zero-length
-albums audio books certs consume contracts docs emojis exports filestore fonts gallery gitea icon imports indexers invoices lfs mail music
-orders originals previews products receipts scans sites skins themes transcodes trash trashbin variants video videos wp`;
+albums audio bolt books certs consume contracts customers dark docs emojis exports filestore fonts gallery gitea icon imports indexers invoices lfs
+mail mods music notes orders originals previews products receipts scans sites skins spool themes transcodes trash trashbin variants video videos wp`;
 
 export const KNOWN_WORDS: ReadonlySet<string> = new Set(WORDS.trim().split(/\s+/));

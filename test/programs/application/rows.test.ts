@@ -11,6 +11,7 @@ import { compareRows } from '../../../src/pipeline/verify/application/rows/rows-
 import { folderCollector } from '../../../src/pipeline/verify/application/survey.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { openNights } from '../../support/past.ts';
+import { shownDirectory } from '../../../src/support/redaction/directory-name.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rows-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -292,7 +293,10 @@ describe('rows of which no file came back', () => {
     expect(
       await drill({ tables, files: { 'conf/': undefined, 'conf/a': BACKUP, 'bilder/': undefined } }),
     ).toMatchObject(
-      finds('unproven', 'referenced-directory-empty', { column: 'post.cover', directory: 'data/bilder' }),
+      finds('unproven', 'referenced-directory-empty', {
+        column: 'post.cover',
+        directory: `data/${shownDirectory('bilder')}`,
+      }),
     );
   });
 

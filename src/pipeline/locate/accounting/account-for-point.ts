@@ -148,7 +148,7 @@ function toItems(tallies: readonly Tally[], restoredDumps: readonly StoredFile[]
         (kind === 'directory' || kind === 'files' ? describeContents(tally) : undefined);
       return {
         kind,
-        path: pattern,
+        path: reason === undefined ? pattern.replace(IN_VOLUME, shownDirectory) : pattern,
         bytes,
         status: reason === undefined ? 'unclaimed' : 'excluded',
         ...(note !== undefined && { note }),
@@ -162,6 +162,9 @@ function shownPathOf({ path, reason, common = [] }: Tally): string {
   const end = parts.findIndex((_, index) => !ABOVE_DATA.test(posix.join(...parts.slice(0, index + 1))));
   return reason === undefined ? posix.join(...parts.slice(0, end < 0 ? undefined : end + 1)) : path;
 }
+
+/** A top-level directory of a volume of which a drill restores only others. */
+const IN_VOLUME = /(?<=\/_data\/)[^/]+/;
 
 const ABOVE_DATA = /^\/(?:srv|opt|mnt|home|var(?:\/lib(?:\/docker(?:\/volumes)?)?)?)$/;
 
