@@ -95,7 +95,7 @@ describe('a good backup with a manifest', needs('root'), () => {
       expect: await proposeAges(tables),
     };
     await fillVolumes();
-    await shop.write('srv/dumps/db.sql', dumpOf(tables), daysAgo(7));
+    await shop.write('srv/dumps/db.sql', dumpOf(tables), daysAgo(6.5));
     for (const days of [6, 5, 4, 3, 2, 1]) await shop.backUp({ at: daysAgo(days) });
     await backUp(tables);
     first = await project.drill(fields);
