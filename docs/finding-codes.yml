@@ -644,6 +644,12 @@ dump-roles-created:
         - authenticated
     text: "the dump names roles that it does not create, so the drill created them without login: anon, authenticated"
     advice: Create these roles before a real restore, or back them up with the dump
+dump-sets-sequence-behind:
+  - params:
+      sequence: statuses_id_seq
+      column: statuses.id
+    text: "the dump itself sets the sequence statuses_id_seq below the ids in statuses.id, so production has the same problem: new rows may be refused"
+    advice: If the application adds rows to this table, raise the sequence in production with `setval`
 dump-unchanged:
   - subject: db
     params:

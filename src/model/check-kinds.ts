@@ -9,6 +9,7 @@ export const DATABASE_RULES = {
     'postgres/counted.ts',
     'postgres/definitions.ts',
     'postgres/flaws.ts',
+    'postgres/load/set-sequences.ts',
     'mariadb/counted.ts',
     'mariadb/catalog.ts',
     'mariadb/definitions.ts',

@@ -2,27 +2,34 @@
 import type { Counted } from '../../model/contents.ts';
 import { selectDefinitions } from './definitions.ts';
 import { readLines, SELECT_COUNTS, toContents, type Count } from './dump-contents.ts';
-import { describeFlaws, selectFlaws, type Finding } from './flaws.ts';
+import { describeFlaws, findBehind, selectFlaws, type Finding, type Numbering } from './flaws.ts';
 import { findServer, selectRow, type PostgresServer, type PostgresService } from './server.ts';
 
 /** To compile a statement takes longer than to run it. Not every version does. */
 const SESSION = `SET search_path = pg_catalog;
   SELECT count(set_config(name, 'off', false)) FROM pg_settings WHERE name = 'jit' \\g /dev/null`;
 
-/** Counts in all databases of a server. @throws as `countDatabases`, `findServer` */
-export async function countPostgres(service: PostgresService): Promise<Counted> {
-  const server = await findServer(service);
-  return countDatabases(server, await listDatabases(server));
+export interface CountOptions {
+  /** `SELECT_WRITTEN` if the server has just written all of it. */
+  readonly counts?: string;
+  /** Whether production has this sequence behind its table, too. It is no flaw of the backup then. Default: none. */
+  readonly isAsInProduction?: (sequence: Numbering, database: string) => boolean;
 }
 
-/** Counts in these databases, whose names differ. @param counts as of `countDatabase` @throws DrillError `postgres-failed`, `locked` */
+/** Counts in all databases of a server. @throws as `countDatabases`, `findServer` */
+export async function countPostgres(service: PostgresService, options?: CountOptions): Promise<Counted> {
+  const server = await findServer(service);
+  return countDatabases(server, await listDatabases(server), options);
+}
+
+/** Counts in these databases, whose names differ. @throws DrillError `postgres-failed`, `locked` */
 export async function countDatabases(
   server: PostgresServer,
   databases: readonly string[],
-  counts?: string,
+  options?: CountOptions,
 ): Promise<Counted> {
   const parts: Counted[] = [];
-  for (const name of databases) parts.push(await countDatabase(server, name, counts));
+  for (const name of databases) parts.push(await countDatabase(server, name, options));
   const join = <T>(of: (part: Counted) => T | undefined): T => Object.assign({}, ...parts.map(of)) as T;
   return {
     amounts: { tables: join((part) => part.amounts.tables), objects: join((part) => part.amounts.objects) },
@@ -44,12 +51,12 @@ export async function listDatabases(server: PostgresServer): Promise<string[]> {
 
 /**
  * Names of another database than the service's own have it in front.
- * @param counts `SELECT_WRITTEN` if the server has just written all of it @throws DrillError `postgres-failed`, `locked`
+ * @throws DrillError `postgres-failed`, `locked`
  */
 export async function countDatabase(
   server: PostgresServer,
   database: string,
-  counts = SELECT_COUNTS,
+  { counts = SELECT_COUNTS, isAsInProduction }: CountOptions = {},
 ): Promise<Counted> {
   const isOwn = database === server.service.database;
   const other = isOwn ? undefined : database;
@@ -69,12 +76,13 @@ export async function countDatabase(
     return [countedName(name, other), number] as const;
   });
   const rows = Object.fromEntries(named);
+  const behind = findBehind(findings, rows).filter((one) => !isAsInProduction?.(one, database));
   return {
     amounts: {
       tables: rows,
       objects: { [isOwn ? 'large objects' : `large objects in ${database}`]: largeObjects },
     },
-    flaws: describeFlaws(findings, rows),
+    flaws: describeFlaws(findings, behind),
     definitions: Object.fromEntries(lists.filter(isDefinition)),
   };
 }

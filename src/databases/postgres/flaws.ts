@@ -4,8 +4,10 @@ import { FIRST_USER_OBJECT } from '../../support/sql.ts';
 import { beforeName } from './definitions.ts';
 
 /** A sequence that numbers a unique column. */
-interface Numbering {
+export interface Numbering {
   readonly sequence: string;
+  /** Its schema and its name in that. */
+  readonly path: readonly [schema: string, name: string];
   readonly table: string;
   readonly column: string;
   readonly isUsed: boolean;
@@ -25,11 +27,11 @@ const FREE = 1000;
 
 /** Returns psql input that prints a JSON object for each `Finding`. @param other as of `beforeName` */
 export const selectFlaws = (other: string | undefined): string => `
-  SELECT format('SELECT json_build_object(''sequence'', %L::text, ''table'', %L::text, ''column'', %L::text, ''isUsed'', s.is_called OR s.last_value <> %s, ''isBehind'', (
+  SELECT format('SELECT json_build_object(''sequence'', %L::text, ''path'', ARRAY[%L, %L]::text[], ''table'', %L::text, ''column'', %L::text, ''isUsed'', s.is_called OR s.last_value <> %s, ''isBehind'', (
         SELECT t.%I FROM ONLY %I.%I t WHERE t.%I BETWEEN greatest(least(s.next, s.next + %s), -9223372036854775808)::int8 AND least(greatest(s.next, s.next + %s), 9223372036854775807)::int8
           AND (t.%I - s.next) %% %s = 0 ORDER BY 1 LIMIT 1) IS NOT NULL)
       FROM (SELECT is_called, last_value, last_value::numeric + CASE WHEN is_called THEN %s ELSE 0 END AS next FROM %I.%I) s',
-      ${beforeName(other)} || q.relname, ${beforeName(other).replaceAll('n.', 'm.')} || c.relname, a.attname, p.start_value,
+      ${beforeName(other)} || q.relname, n.nspname, q.relname, ${beforeName(other).replaceAll('n.', 'm.')} || c.relname, a.attname, p.start_value,
       a.attname, m.nspname, c.relname, a.attname, ${FREE - 1} * p.increment::numeric, ${FREE - 1} * p.increment::numeric, a.attname, p.increment, p.increment, n.nspname, q.relname)
     FROM (
       SELECT objid AS sequence, refobjid AS relation, refobjsubid AS number FROM pg_depend
@@ -56,19 +58,23 @@ export const selectFlaws = (other: string | undefined): string => `
 const OTHER_OBJECTS =
   '^oid$|(rel|relation|table|class|index|seq|sequence|type|proc|func|function|db|database|role|user|owner|schema|namespace|nsp|ns|trigger|constraint)_?(o?id)$';
 
-/** @param rows of each table */
-export function describeFlaws(found: readonly Finding[], rows: Numbers): Numbers {
+/** Returns the sequences that are behind their tables. @param rows of each table */
+export function findBehind(found: readonly Finding[], rows: Numbers): Numbering[] {
   const numbered = found.filter((one) => 'sequence' in one);
   const areUsed = numbered.some(({ isUsed }) => isUsed);
   /** Rows of a short list, such as countries, often come with their numbers: no sequence ever counted them, and nobody adds one. */
   const isList = ({ isUsed, table }: Numbering): boolean => !isUsed && areUsed && (rows[table] ?? 0) <= SHORT;
-  return Object.fromEntries([
-    ...numbered
-      .filter((one) => one.isBehind && !isList(one))
-      .map(({ sequence, table, column }): [string, number] => [
-        `sequence ${sequence} is behind ${table}.${column}: new rows will be refused`,
-        1,
-      ]),
+  return numbered.filter((one) => one.isBehind && !isList(one));
+}
+const SHORT = 300;
+
+/** @param behind the sequences for which the backup is to blame */
+export const describeFlaws = (found: readonly Finding[], behind: readonly Numbering[]): Numbers =>
+  Object.fromEntries([
+    ...behind.map(({ sequence, table, column }): [string, number] => [
+      `sequence ${sequence} is behind ${table}.${column}: new rows will be refused`,
+      1,
+    ]),
     ...found
       .filter((one) => 'references' in one)
       .map(({ references, missing }): [string, number] => [
@@ -76,5 +82,3 @@ export function describeFlaws(found: readonly Finding[], rows: Numbers): Numbers
         missing,
       ]),
   ]);
-}
-const SHORT = 300;

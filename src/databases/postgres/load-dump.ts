@@ -1,6 +1,7 @@
 // Loads a dump that someone else made into the running, new server of a service: with the programs of its own image, and in any format.
 import { Readable } from 'node:stream';
 import type { Counted } from '../../model/contents.ts';
+import type { Finding } from '../../model/finding.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import { quoteIdentifier } from '../../support/sql.ts';
 import { step } from '../../support/trace.ts';
@@ -10,6 +11,7 @@ import { inServiceCommand } from '../../lab/containers/operator-command.ts';
 import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
 import { SELECT_WRITTEN } from './dump-contents.ts';
+import type { Numbering } from './flaws.ts';
 import { Loading } from './load/loading.ts';
 import { NamedLocales } from './load/named-locales.ts';
 import { found } from './load/wording.ts';
@@ -68,12 +70,23 @@ export async function loadPostgresDump(
         : [await loading.load(service.database, opened)],
     inServiceCommand(server.task, `psql --username ${service.user} --dbname ${service.database} <dump.sql`),
   );
+  const behind: Finding[] = [];
+  const isAsInProduction = (
+    { path: [schema, name], sequence, table, column }: Numbering,
+    database: string,
+  ): boolean => {
+    const isSet = scripts.some(({ sequences }) =>
+      sequences.has({ database, schema, name }, service.database),
+    );
+    if (isSet) behind.push(found('dump-sets-sequence-behind', { sequence, column: `${table}.${column}` }));
+    return isSet;
+  };
   const count = async (): Promise<Counted> => {
     // The dump may have created others.
     const databases = scripts.some(({ connects }) => connects)
       ? await listDatabases(server)
       : [service.database];
-    return countDatabases(server, databases, SELECT_WRITTEN);
+    return countDatabases(server, databases, { counts: SELECT_WRITTEN, isAsInProduction });
   };
   const counted = await step('count the rows', () => askOwn('count the rows', count, COUNT_YOURSELF)).catch(
     unasked,
@@ -104,9 +117,8 @@ export async function loadPostgresDump(
     /** As after `pg_dumpall --no-role-passwords`. */
     hasLostPasswords: passwords.includes('without passwords') && !passwords.includes('with passwords'),
   };
-  return locales?.created[0]
-    ? withWarning(loaded, found('dump-locales-created', { locales: locales.created }))
-    : loaded;
+  const ofLocales = locales?.created[0] ? [found('dump-locales-created', { locales: locales.created })] : [];
+  return [...ofLocales, ...behind].reduce<Loaded>(withWarning, loaded);
 }
 
 /** A dump of all databases signs in anew, with the password that it may have changed. */

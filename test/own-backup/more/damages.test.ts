@@ -48,7 +48,7 @@ const CASES: Readonly<Record<string, Case>> = {
     ],
   },
   'definitions are missing, and a few pictures are damaged': {
-    dump: { without: ['grant', 'view', 'trigger', 'foreign key', 'unique'], nextOrder: 1 },
+    dump: { without: ['grant', 'view', 'trigger', 'foreign key', 'unique'], lacksSetval: true },
     async files(folder) {
       await truncate(join(folder, '2026/picture-7.dng'), 0);
       await truncate(join(folder, '2026/picture-8.dng'), 100);

@@ -8,8 +8,8 @@ export interface Damage {
   readonly items?: number;
   /** Parts that are missing: the beginning of their line in `PARTS`. */
   readonly without?: readonly (keyof typeof PARTS)[];
-  /** The next number of an order. Default: the one after the last. */
-  readonly nextOrder?: number;
+  /** Whether the dump lacks the `setval` of the orders' numbers. */
+  readonly lacksSetval?: boolean;
 }
 
 /** Statements after the rows, as pg_dump writes them. */
@@ -31,7 +31,7 @@ export function dumpOfFullShop({
   orders = 2000,
   items = 3 * orders,
   without = [],
-  nextOrder = orders,
+  lacksSetval = false,
 }: Damage = {}): string {
   const rows = (count: number, row: (id: number) => readonly unknown[]): string =>
     Array.from({ length: count }, (_, index) => `${row(index + 1).join('\t')}\n`).join('');
@@ -47,8 +47,8 @@ ALTER TABLE ONLY public.orders ALTER COLUMN id SET DEFAULT nextval('public.order
     `COPY public.customers (id, email) FROM stdin;\n${rows(300, (id) => [id, `customer-${id}@shop.example`])}\\.\n`,
     `COPY public.orders (id, customer_id, at) FROM stdin;\n${rows(orders, (id) => [id, 1 + (id % 300), ORDERED_AT])}\\.\n`,
     `COPY public.order_items (id, order_id, amount) FROM stdin;\n${rows(items, (id) => [id, 1 + (id % orders), 1])}\\.\n`,
-    `SELECT pg_catalog.setval('public.orders_id_seq', ${nextOrder}, true);
-ALTER TABLE ONLY public.customers ADD CONSTRAINT customers_pkey PRIMARY KEY (id);
+    lacksSetval ? '' : `SELECT pg_catalog.setval('public.orders_id_seq', ${orders}, true);\n`,
+    `ALTER TABLE ONLY public.customers ADD CONSTRAINT customers_pkey PRIMARY KEY (id);
 ALTER TABLE ONLY public.orders ADD CONSTRAINT orders_pkey PRIMARY KEY (id);
 ALTER TABLE ONLY public.order_items ADD CONSTRAINT order_items_pkey PRIMARY KEY (id);
 `,

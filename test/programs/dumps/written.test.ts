@@ -18,7 +18,7 @@ test('as a count of each table says', needs('Postgres', 'root'), async () => {
   const server = await findServer(database.service);
   const psql = (sql: string) => database.byHand(['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', 'shop'], sql);
   expect(psql(TABLES).stderr).toBe('');
-  const counted = await countDatabase(server, 'shop', SELECT_COUNTS);
+  const counted = await countDatabase(server, 'shop', { counts: SELECT_COUNTS });
   expect(counted.amounts.tables).toEqual({
     kept: 901,
     undone: 1,
@@ -27,5 +27,5 @@ test('as a count of each table says', needs('Postgres', 'root'), async () => {
     none: 0,
     part: 1,
   });
-  expect(await countDatabase(server, 'shop', SELECT_WRITTEN)).toEqual(counted);
+  expect(await countDatabase(server, 'shop', { counts: SELECT_WRITTEN })).toEqual(counted);
 });

@@ -2,12 +2,13 @@
 // table is missing. So each COPY that pg_dump announces is tried without rows first, and the rows of one that fails are left out.
 import type { Readable } from 'node:stream';
 import { ADMINER } from '../../common/preamble.ts';
+import { SetSequences } from './set-sequences.ts';
 
 const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
 const SHOWN_BYTES = 12;
 const OF_INTEREST =
-  /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|CREATE | {4}|\\|--)/;
+  /^(?:COPY |INSERT INTO |GRANT |REVOKE |ALTER |SET SESSION |SELECT pg_ca|SELECT setva|CREATE | {4}|\\|--)/;
 const FIRST_OF_INTEREST = new Set(Buffer.from('CIGRAS\\- '));
 const COPY = /^COPY .* FROM stdin\b.*;\s*$/i;
 /** Forbids commands of psql, which this program needs. Older versions don't know it. */
@@ -40,6 +41,7 @@ export class DumpScript {
   roles: 'none' | 'without passwords' | 'with passwords' = 'none';
   /** Whether the line that ends the rows of a table has spaces after it. */
   hasPaddedRows = false;
+  readonly sequences = new SetSequences();
   readonly #script: Readable;
   readonly #leftOut: readonly RegExp[];
   readonly #beforeStatement: ScriptOptions['beforeStatement'];
@@ -99,6 +101,7 @@ export class DumpScript {
           continue;
         }
         if (this.#beforeStatement && !this.#isInRows) await this.#beforeStatement(line);
+        if (!this.#isInRows) this.sequences.note(line);
         this.hasPaddedRows ||= this.#isInRows && /^\\\.[ \t]/.test(line);
         if (this.#isInRows && END_OF_ROWS.test(line)) {
           this.#isInRows = false;

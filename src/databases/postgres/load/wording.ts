@@ -8,6 +8,10 @@ export const found = defineFindings({
     text: `the dump names locales that the image lacks, so the drill generated them: ${locales.join(', ')}`,
     advice: 'Install these locales on the server before a real restore',
   }),
+  'dump-sets-sequence-behind': ({ sequence, column }: { sequence: string; column: string }) => ({
+    text: `the dump itself sets the sequence ${sequence} below the ids in ${column}, so production has the same problem: new rows may be refused`,
+    advice: 'If the application adds rows to this table, raise the sequence in production with `setval`',
+  }),
   'materialized-view-not-refreshed': ({ view, error }: { view: string; error: string }) =>
     `the materialized view ${view} could not be refreshed: ${error}`,
 });

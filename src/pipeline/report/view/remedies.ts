@@ -109,15 +109,23 @@ export function listRemedies(report: Report): Remedy[] {
   const ordered = failed.toSorted(
     (a, b) => Number(adviceIfConsequence(a) !== undefined) - Number(adviceIfConsequence(b) !== undefined),
   );
-  return [...Map.groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
-    ([advice, checks]) => ({
-      advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
-        ? `${advice} ${afterLoss}`
-        : advice,
-      checks,
-      isConsequence: checks.some((check) => adviceIfConsequence(check) !== undefined),
-    }),
-  );
+  const adviceOf = (check: CheckResult): string =>
+    adviceIfConsequence(check) ?? explainAccept(adviseOnCheck(check, report), check);
+  return [...Map.groupBy(ordered, adviceOf)].map(([advice, checks]) => ({
+    advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
+      ? `${advice} ${afterLoss}`
+      : advice,
+    checks,
+    isConsequence: checks.some((check) => adviceIfConsequence(check) !== undefined),
+  }));
+}
+
+/** A drill of a dump alone, or of an older backup, records nothing that `accept` could use, and so prints no such command. */
+function explainAccept(advice: string, { findings = [], comparison }: CheckResult): string {
+  const hasCommand = [...findings, ...(comparison?.changes ?? [])].some(({ accept }) => accept !== undefined);
+  return hasCommand || !advice.includes('the suggested `accept` command')
+    ? advice
+    : `${advice} Only a run of a drill file with its newest backup suggests that command.`;
 }
 
 /** A broken runbook can explain any failure but old or lost backups. Missing or damaged data can explain why expectations and tests fail. */
@@ -187,7 +195,7 @@ export const listDoubtRemedies = (report: Report): Remedy[] =>
   [
     ...Map.groupBy(
       report.checks.filter((check) => listDoubts(check).length > 0),
-      (check) => adviseOnFailedUpgrade(check, report) ?? adviseOnDoubt(check),
+      (check) => adviseOnFailedUpgrade(check, report) ?? explainAccept(adviseOnDoubt(check), check),
     ),
   ].map(([advice, own]) => ({ advice, checks: own }));
 

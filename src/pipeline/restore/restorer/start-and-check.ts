@@ -80,24 +80,13 @@ export async function startAndCheck(
         drillFile: read.file,
         reports,
         mayDestroy: false,
-      }).map(async (check) => withoutAcceptCommands(await runCheck(check, false, observeOwn))),
+      }).map((check) => runCheck(check, false, observeOwn)),
     );
   // The comparison with earlier backups needs the rows that the first checks count.
   return step('check the data and the services', async () => [
     ...(await run(['arrival', 'data'])),
     ...(await run(['controls'])),
   ]);
-}
-
-/** `accept` knows only what a drill has found. */
-function withoutAcceptCommands({ findings, comparison, ...result }: CheckResult): CheckResult {
-  return {
-    ...result,
-    ...(findings && { findings: findings.map(({ accept: _, ...one }) => one) }),
-    ...(comparison && {
-      comparison: { ...comparison, changes: comparison.changes.map(({ accept: _, ...one }) => one) },
-    }),
-  };
 }
 
 function isAboutRestored({ services, about }: Question, { found, session }: Filled): boolean {
