@@ -3,6 +3,7 @@ import { isUpgrade } from '../../../project/drill-file/other-images.ts';
 import { acceptCommand, readAccepted } from '../trends/accepted.ts';
 import { type CheckNight, readCheckNights } from '../trends/check-nights.ts';
 import type { Compared } from '../trends/compared.ts';
+import { ALL } from '../trends/count-files.ts';
 import { findDeletedTogether } from '../trends/deleted-together.ts';
 import { rememberWithoutNames, revealNames } from '../trends/directory-names.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
@@ -79,10 +80,15 @@ async function compareAll(
     spare,
     mayDestroy,
   });
-  const { known, accepted } = await revealNames(stored, [
-    ...counted.flatMap(({ now, earlier }) => [now, ...earlier]),
-    ...production.values(),
-  ]);
+  const { known, accepted } = await revealNames(
+    stored,
+    counted.flatMap(({ name, now, earlier }) => [
+      now,
+      ...earlier,
+      // A volume with very many directories has only a total, and their digests would take long.
+      ...(now.amounts.folders?.[ALL] === undefined ? [production.get(name) ?? []].flat() : []),
+    ]),
+  );
   const nights = counted.map(({ name, earlier, ...night }) => ({
     ...night,
     of: name,
@@ -104,7 +110,14 @@ async function compareAll(
       isUpgrade: isUpgrade(restored.session),
     };
     const { problem, ...further } = await countFurther(restored, first, { spare, mayDestroy });
-    const compared: Compared = { ...first, ...further };
+    // Those backups may have the name of a directory that has vanished.
+    const named = await revealNames({ known: { [of]: further.before }, accepted });
+    const compared: Compared = {
+      ...first,
+      ...further,
+      before: named.known[of] ?? [],
+      accepted: named.accepted,
+    };
     const {
       gone,
       retained,

@@ -16,7 +16,7 @@ export interface CountedFile {
 }
 
 /** Folders at the top of a volume that are counted one by one; with more, as in a cache, only all together. */
-export const MOST_FOLDERS = 500;
+const MOST_FOLDERS = 500;
 /** Files that are in no folder, and those of all folders where there are too many. */
 export const TOP = '.';
 export const ALL = '*';

@@ -8,7 +8,6 @@ import {
   storedDirectory,
 } from '../../../support/redaction/directory-name.ts';
 import { keepDirectories, recallDirectories } from '../../../support/redaction/kept-directories.ts';
-import { MOST_FOLDERS } from './count-files.ts';
 import { readContents, rememberContents, type Remembered } from './remembered.ts';
 import { withSpans } from './spans.ts';
 
@@ -101,12 +100,12 @@ function listDirectories(known: Remembered): Set<string> {
  */
 export async function revealNames(
   stored: { readonly known: Remembered; readonly accepted: readonly Accepted[] },
-  counted: readonly Counted[],
+  counted: readonly Counted[] = [],
 ): Promise<typeof stored> {
   await recallDirectories();
-  const lists = counted.map(({ amounts }) => Object.keys(amounts.folders ?? {}));
-  for (const name of lists.filter(({ length }) => length <= MOST_FOLDERS).flat()) knowDirectory(name);
-  // Older releases stored plain names.
+  for (const { amounts } of counted)
+    for (const name of Object.keys(amounts.folders ?? {})) knowDirectory(name);
+  // Hiding a plain name makes its id known.
   listDirectories(stored.known).forEach(storedDirectory);
   stored.accepted.forEach(hideAccepted);
   return {
