@@ -14,6 +14,8 @@ inputs:
     description: The Ubuntu packages that read the backups, separated by spaces.
   files:
     description: Files to write from environment variables, one per line, as `VARIABLE path` or `VARIABLE path no-newline`.
+  working-directory:
+    description: The project's directory, from the root of the repository. The paths of `files` start there.
   timeout:
     description: Stops the run after this time. Leave the job ten minutes more, for the report and the cleanup.
     default: 330m
@@ -58,6 +60,7 @@ runs:
 
     - name: Drill
       shell: bash
+      working-directory: ./${{ inputs.working-directory }}
       env:
         GITHUB_TOKEN: ${{ github.token }}
         INPUT_TAGS: ${{ inputs.tags }}
@@ -77,9 +80,9 @@ runs:
       with:
         name: reports-${{ github.run_id }}-${{ github.run_attempt }}
         path: |
-          reports/
-          !reports/latest
-          !reports/latest/**
+          ${{ inputs.working-directory || '.' }}/reports/
+          !${{ inputs.working-directory || '.' }}/reports/latest
+          !${{ inputs.working-directory || '.' }}/reports/latest/**
         # Recorded runs are evidence. 90 days are the most for a public repository.
         retention-days: ${{ inputs.ledger-branch && 90 || 14 }}
     - name: Save images for the next run

@@ -16,6 +16,7 @@ export interface Step {
   readonly run?: string;
   readonly with?: Values;
   readonly env?: Values;
+  readonly 'working-directory'?: string;
 }
 
 export interface Job {
@@ -60,7 +61,12 @@ export function drillStepOf(job: Job | undefined, secrets: Values = {}): Step {
   const inputs = { ...Object.fromEntries(defaults), ...evaluate(call.with, context) };
   const step = ACTION.runs.steps.find(({ name }) => name === 'Drill');
   const env = { ...evaluate(call.env, context), ...evaluate(step?.env, prefixed('inputs', inputs)) };
-  return { ...step, env: { ...env, GITHUB_ACTION_PATH: ACTION_PATH } };
+  const where = { 'working-directory': step?.['working-directory'] ?? '.' };
+  return {
+    ...step,
+    ...evaluate(where, prefixed('inputs', inputs)),
+    env: { ...env, GITHUB_ACTION_PATH: ACTION_PATH },
+  };
 }
 
 /** Commits everything in `project`, which is then the `origin` of the jobs. */
@@ -81,7 +87,11 @@ export async function checkOut(project: string, directory: string) {
     workspace,
     temp,
     summary,
-    async run({ run = 'false', env }: Step, secrets: Values = {}, more: Values = {}) {
+    async run(
+      { run = 'false', env, 'working-directory': cwd = '.' }: Step,
+      secrets: Values = {},
+      more: Values = {},
+    ) {
       const ofRunner = {
         GITHUB_ACTIONS: 'true',
         RUNNER_TEMP: temp,
@@ -89,7 +99,7 @@ export async function checkOut(project: string, directory: string) {
         NO_COLOR: '1',
       };
       const { exitCode, all } = await execa('bash', ['-ec', run], {
-        cwd: workspace,
+        cwd: join(workspace, cwd),
         env: { ...ofRunner, ...evaluate(env, prefixed('secrets', secrets)), ...more },
         reject: false,
         all: true,

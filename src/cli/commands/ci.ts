@@ -13,6 +13,7 @@ import {
   PROJECT,
   projectFile,
 } from '../../support/project.ts';
+import { findCheckout } from '../../records/nights/ci/checkout.ts';
 import { type JobPlan, planJobs, planPullRequests } from '../../records/nights/ci/job-plan.ts';
 import { stepsForBackups } from '../../records/nights/ci/steps-for-backups.ts';
 import { stepsForPullRequests, stepsForTags } from '../../records/nights/ci/steps-for-tags.ts';
@@ -83,13 +84,15 @@ async function readDrills(): Promise<Drill[]> {
 
 /** Returns a warning if a checkout of the project has no swarm-drill. */
 function explainMissing(): string | undefined {
+  const { root, installed } = findCheckout(FILES);
   if (isStartedByPath)
-    return relative(FILES, PACKAGE).startsWith('..')
+    return relative(root, PACKAGE).startsWith('..')
       ? `warning: the CI jobs will not find swarm-drill: it is in ${PACKAGE}, outside of this project\n` +
           'what to do: Add swarm-drill to this project with `npm install --save-dev --allow-git=root <git URL of swarm-drill>`. Then run `npx swarm-drill ci init` again, with --force.'
       : undefined;
-  const manifest = join(FILES, 'package.json');
-  if (existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"swarm-drill"')) return undefined;
+  const namesIt = (manifest: string): boolean =>
+    existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"swarm-drill"');
+  if ([FILES, join(root, installed)].some((one) => namesIt(join(one, 'package.json')))) return undefined;
   return (
     `warning: the CI jobs will not find swarm-drill: it is not among the dependencies in ${projectFile('package.json')}\n` +
     'what to do: Install it with `npm install --save-dev` and the address of its package or repository, and commit package.json and package-lock.json.'

@@ -8,6 +8,7 @@ import { decodeText } from '../../../support/read-text.ts';
 import { asReachedHere, isStartedByPath, PACKAGE, programFrom } from '../../../support/project.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
+import { type Checkout, findCheckout } from './checkout.ts';
 import { type JobPlan, NIGHTLY } from './job-plan.ts';
 import { CI, CI_KINDS, type CiKind } from './kinds.ts';
 import {
@@ -15,6 +16,7 @@ import {
   escapeForUnit,
   escapeInUnitQuotes,
   escapeScript,
+  NOT_IN_DIRECTORY,
   quoteForYaml,
   requirePaths,
   requireSecretNames,
@@ -27,10 +29,21 @@ const SYNTAX: mustache.RenderOptions = { tags: ['@@', '@@'], escape: String };
 
 /** Returns the kinds that the project uses already. */
 export const detectKinds = (directory: string): CiKind[] =>
-  CI_KINDS.filter((kind) => CI[kind].sign && existsSync(join(directory, CI[kind].sign)));
+  CI_KINDS.filter((kind) => CI[kind].sign && existsSync(join(findCheckout(directory).root, CI[kind].sign)));
+
+const INSTALL = 'test -f node_modules/.package-lock.json || npm ci --allow-git=root';
+
+/** Returns what the templates need to reach the project from the root of a checkout. */
+const valuesOfCheckout = ({ project, installed }: Checkout) => ({
+  project,
+  installed,
+  inProject: project && `${project}/`,
+  inInstalled: installed && `${installed}/`,
+  install: installed ? `(cd "./${installed}" && { ${INSTALL}; })` : INSTALL,
+});
 
 /**
- * Returns the files of a kind as they are written into the project in `directory`: path and text.
+ * Returns the files of a kind as they are written into the project in `directory`: path from there, and text.
  * @throws DrillError `usage` for a name or path that would not stay text in them
  */
 export async function renderTemplates(
@@ -44,14 +57,19 @@ export async function renderTemplates(
   const program = relative(directory, PACKAGE);
   const secretFiles = plan.needs.secrets.map(({ file }) => file);
   requirePaths(kind, CI[kind].inCheckout ? [program, ...secretFiles] : [directory, PACKAGE, node]);
+  const checkout = findCheckout(directory);
+  if (CI[kind].inCheckout) requirePaths(kind, [checkout.project], NOT_IN_DIRECTORY);
   if (kind === 'github') requireSecretNames(plan.needs.variables);
+  const inRepository = isStartedByPath
+    ? relative(checkout.root, PACKAGE)
+    : join(checkout.installed, 'node_modules/swarm-drill');
+  const base = CI[kind].inCheckout ? relative(directory, checkout.root) : '';
   const values = {
     ...valuesFor(kind, plan),
+    ...valuesOfCheckout(checkout),
     // A clone installs its dependencies itself.
     isInstalled: !isStartedByPath,
-    action: quoteForYaml(
-      `./${join(isStartedByPath ? program : 'node_modules/swarm-drill', 'entry/github-action')}`,
-    ),
+    action: quoteForYaml(`./${join(inRepository, 'entry/github-action')}`),
     command: escapeScript(kind, command),
     directory: commandLine([directory]),
     node: commandLine([node]),
@@ -66,7 +84,7 @@ export async function renderTemplates(
   const files = Object.entries(CI[kind].files).map(async ([template, path]) => {
     const text = await readFile(join(TEMPLATES, template), 'utf8');
     const reached = isStartedByPath ? text : asReachedHere(text);
-    return [path, mustache.render(reached, values, undefined, SYNTAX)] as const;
+    return [join(base, path), mustache.render(reached, values, undefined, SYNTAX)] as const;
   });
   return new Map(await Promise.all(files));
 }

@@ -12,9 +12,9 @@ export interface Schedule {
 }
 
 interface CiTemplates {
-  /** Name of the template, and where it is written, relative to the project. */
+  /** Name of the template, and where it is written: relative to the repository's root if `inCheckout`, else to the project. */
   readonly files: Readonly<Record<string, string>>;
-  /** What shows that a project uses this kind, relative to the project. */
+  /** What shows that a project uses this kind, relative to the repository's root. */
   readonly sign?: string;
   /** Its jobs have only a checkout of the project. */
   readonly inCheckout?: true;

@@ -18,10 +18,13 @@ const SYNTAX: Readonly<Partial<Record<CiKind, RegExp>>> = {
   cron: /\\/,
 };
 
+/** The project's directory stands in shell commands, YAML, Groovy and the patterns of artifacts, and only these mean nothing in all of them. */
+export const NOT_IN_DIRECTORY = /[^\p{L}\p{M}\p{N}_.@+/ -]|^ | $/u;
+
 /** @throws DrillError `usage` for a path that the files of this kind would not read as text */
-export function requirePaths(kind: CiKind, paths: readonly string[]): void {
+export function requirePaths(kind: CiKind, paths: readonly string[], syntax = SYNTAX[kind]): void {
   for (const path of paths) {
-    const [found] = UNPRINTABLE.exec(path) ?? SYNTAX[kind]?.exec(path) ?? [];
+    const [found] = UNPRINTABLE.exec(path) ?? syntax?.exec(path) ?? [];
     if (found !== undefined)
       throw usage(
         `${JSON.stringify(path)}: a ${kind} job can't name this path, because of the ${JSON.stringify(found)} in it`,

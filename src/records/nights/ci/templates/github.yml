@@ -49,9 +49,15 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with: { node-version: 26, package-manager-cache: false }
       - run: npm ci --allow-git=root
+        @@#installed@@
+        working-directory: '@@.@@'
+        @@/installed@@
       @@/isInstalled@@
       - uses: @@action@@
         with:
+          @@#project@@
+          working-directory: '@@.@@'
+          @@/project@@
           tags: smoke
           timeout: 35m
           @@#smokePackages@@
@@ -80,9 +86,15 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with: { node-version: 26, package-manager-cache: false }
       - run: npm ci --allow-git=root
+        @@#installed@@
+        working-directory: '@@.@@'
+        @@/installed@@
       @@/isInstalled@@
       - uses: @@action@@
         with:
+          @@#project@@
+          working-directory: '@@.@@'
+          @@/project@@
           tags: @@githubTags@@
           ledger-branch: swarm-drill-ledger
           signing-key: ${{ secrets.SWARM_DRILL_SIGNING_KEY }}

@@ -27,8 +27,8 @@
     RUNNER_AFTER_SCRIPT_TIMEOUT: 20m # large images take longer to save than the usual five minutes
   cache:
     - key:
-        files: [package-lock.json]
-      paths: [node_modules/]
+        files: ['@@inInstalled@@package-lock.json']
+      paths: ['@@inInstalled@@node_modules/']
       when: always
     - key: swarm-drill-images-$SWARM_DRILL_TAG
       paths: [.cache/images.tar.zst]
@@ -43,13 +43,16 @@
     - apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends @@packages@@ >/dev/null || true # the run says what is missing
     @@/packages@@
     @@#isInstalled@@
-    - test -f node_modules/.package-lock.json || npm ci --allow-git=root
+    - @@install@@
     @@/isInstalled@@
     - for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep 1; done
     # A damaged file is dropped, and written again after the run. The runner has set `pipefail`.
     - if [ -f "$IMAGES" ]; then zstd --decompress --stdout "$IMAGES" | docker load || rm -f "$IMAGES"; fi
     # Build your own images here, under the names that the compose files use:
     # - docker build --tag registry.example.com/shop/web:latest .
+    @@#project@@
+    - cd "./@@.@@"
+    @@/project@@
   after_script:
     # Once a week new images are fetched: the old file is dropped on Sundays.
     - if [ "$(date -u +%u)" = 7 ]; then rm -f "$IMAGES"; fi
@@ -58,10 +61,10 @@
     - if [ -n "$names" ] && [ ! -f "$IMAGES" ]; then docker save $names | zstd -T0 -3 --force -o "$IMAGES.part" && mv "$IMAGES.part" "$IMAGES"; fi
   artifacts:
     when: always
-    paths: [reports/]
-    exclude: [reports/latest]
+    paths: ['@@inProject@@reports/']
+    exclude: ['@@inProject@@reports/latest']
     reports:
-      junit: reports/*/junit.xml
+      junit: '@@inProject@@reports/*/junit.xml'
 
 # Runs code that no one has reviewed, so it gets no protected variables.
 swarm-drill-smoke:
