@@ -49,7 +49,7 @@ export async function findProjectFiles(
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
   const folder = isFolder ? first : dirname(first);
   const envFile = join(folder, '.env');
-  requireSize(statSync(envFile, { throwIfNoEntry: false })?.size ?? 0, envFile, ENV_FILE_LIMIT);
+  requireEnvSize(envFile);
   // This registers its passwords, before any message of Compose can repeat one.
   await readEnvFile(envFile, { dialect: 'literal' }).catch(() => undefined);
   const values = await lookUpInDotenv(envFile, folder, SELECT_FILES);
@@ -69,6 +69,9 @@ export async function findProjectFiles(
   const areNamed = typeof named !== 'string' || !(isFolder || isFound);
   return { folder, areNamed, files: areNamed ? [named].flat() : found };
 }
+
+const requireEnvSize = (file: string): void =>
+  requireSize(existsSync(file) ? statSync(file).size : 0, file, ENV_FILE_LIMIT);
 
 export interface WrittenFile {
   readonly file: string;
@@ -118,15 +121,42 @@ export async function findTemplatedFiles(
   files: readonly string[],
   env: Readonly<Record<string, string>>,
 ): Promise<string[]> {
-  const templated = (await readWritten(files)).flatMap((one) =>
-    writtenPaths([...referencedBy(one), ...servicesIn(one).flatMap(({ env_file }) => env_file)])
+  return fillInPaths(await readWritten(files), env, (one) => [
+    ...referencedBy(one),
+    ...servicesIn(one).flatMap(({ env_file }) => env_file),
+  ]);
+}
+
+/** Returns those paths of the entries that have a variable, with its value. */
+async function fillInPaths(
+  written: readonly WrittenFile[],
+  env: Values,
+  entriesOf: (written: WrittenFile) => unknown[],
+): Promise<string[]> {
+  const templated = written.flatMap((one) =>
+    writtenPaths(entriesOf(one))
       .filter((path) => path.includes('$'))
       .map((path) => ({ path, base: dirname(one.file) })),
   );
   if (templated.length === 0) return [];
-  const folder = dirname(files[0] ?? '');
+  const folder = dirname(written[0]?.file ?? '');
   const values = await readDotenv(join(folder, '.env'), folder).catch(() => ({}));
   return templated.map(({ path, base }) => resolve(base, interpolate(path, { ...values, ...env }).text));
+}
+
+/** Compose reads env files whole, so call this before it. @throws DrillError `usage` for one that is too large */
+export async function requireEnvSizes(written: readonly WrittenFile[], env: Values): Promise<void> {
+  const includes = (one: WrittenFile) => listOf(fieldsOf(one.tree?.value).include);
+  const entriesOf = (one: WrittenFile): unknown[] => [
+    ...servicesIn(one).flatMap(({ env_file, label_file }) => [env_file, label_file].flat()),
+    // An included project has its own `.env`.
+    ...includes(one).flatMap((entry) => {
+      const { env_file, project_directory = dirname(writtenPaths([entry])[0] ?? '') } = fieldsOf(entry);
+      return env_file ?? join(textOf(project_directory), '.env');
+    }),
+  ];
+  const plain = written.flatMap((one) => pathsIn(one, entriesOf(one)));
+  for (const file of [...plain, ...(await fillInPaths(written, env, entriesOf))]) requireEnvSize(file);
 }
 
 /** Returns the files with variables that are there: `.env`, and those of services. */

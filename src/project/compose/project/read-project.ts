@@ -15,6 +15,7 @@ import {
   findProjectFiles,
   positionIn,
   readWritten,
+  requireEnvSizes,
   useOfVariable,
   type WrittenFile,
 } from './project-files.ts';
@@ -38,6 +39,7 @@ export async function readComposeProject(
 ): Promise<StackFacts> {
   const found = await findProjectFiles(named, env);
   const written = await readWritten(found.files);
+  await requireEnvSizes(written, env);
   const read = await readWithOneShots(found, { name, env }, oneShots);
   const { config } = read;
   const project = textOf(config.name);
