@@ -8,6 +8,8 @@ import type { EngineInfo } from './engine/api.ts';
 import { connect } from './engine/connect.ts';
 import { isEmbedded, namedEngine } from './engine/contexts.ts';
 import { findEngine, openEndpoint, requireAnswer } from './engine/endpoint.ts';
+import type { Engine } from './engine/engine.ts';
+import { explainRefusal } from './engine/errors.ts';
 import { howToReach } from './engine/reach.ts';
 
 export interface EngineInUse {
@@ -38,7 +40,7 @@ export interface Owner {
 
 /**
  * Returns an engine for each `--engine`, or one if there is none. It changes nothing on an engine.
- * @throws DrillError `no-engine` with what was tried; `engine-in-use`
+ * @throws DrillError `no-engine` with what was tried; `engine-in-use`, `engine-refuses`
  */
 export async function chooseEngines(options: readonly string[], owner?: Owner): Promise<ChosenEngine[]> {
   const named = options.length > 0 ? [...new Set(options)] : [undefined];
@@ -98,9 +100,7 @@ export async function judgeEngine(
   const isDetected = namedEngine() === undefined;
   await using endpoint = await openEndpoint(address);
   await requireAnswer(address, endpoint.host);
-  const engine = connect(endpoint.host);
-  const info = await engine.info();
-  const use = await describeUse(engine, info);
+  const { info, use } = await readUse(address, connect(endpoint.host));
   if (use === undefined) return { kind: 'engine', address };
   const consent = await findConsent(address, info);
   if (consent === true) return { kind: 'engine', address };
@@ -109,6 +109,15 @@ export async function judgeEngine(
   const obstacle = isDetected ? await findEmbeddedObstacle() : undefined;
   if (isDetected && obstacle === undefined) return { kind: 'embedded', insteadOf: { address, info, reason } };
   return { kind: 'refused', address, info, reason, obstacle, mayAsk: consent === undefined };
+}
+
+async function readUse(address: string, engine: Engine) {
+  try {
+    const info = await engine.info();
+    return { info, use: await describeUse(engine, info) };
+  } catch (error) {
+    throw explainRefusal(error, address);
+  }
 }
 
 /** Returns the error that stops the run, with the ways to go on. */

@@ -7,6 +7,7 @@ import { openEmbedded } from './embedded.ts';
 import type { EngineInfo } from './engine/api.ts';
 import { connect } from './engine/connect.ts';
 import { openEndpoint, requireAnswer } from './engine/endpoint.ts';
+import { explainRefusal } from './engine/errors.ts';
 import { dataRootHere } from './guard/engine-places.ts';
 import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
@@ -66,7 +67,9 @@ function openChosen(
     const lab = opened.use(
       chosen.kind === 'embedded'
         ? await openEmbedded(options, chosen.insteadOf)
-        : await openEngine(chosen.address, options, space),
+        : await openEngine(chosen.address, options, space).catch((error: unknown) => {
+            throw explainRefusal(error, chosen.address);
+          }),
     );
     const kernel = await probeKernel(connect(lab.host), imageReference(lab, toolsRecipe.role));
     options.signal.throwIfAborted();

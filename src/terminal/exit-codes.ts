@@ -1,5 +1,6 @@
 // What becomes of an error that ends a command: a message and an exit code. Those of a verdict are in src/drill/verdict/verdict.ts.
 import { CommanderError } from 'commander';
+import { explainRefusal } from '../lab/engine/errors.ts';
 import { explainBreakdown } from '../support/breakdown.ts';
 import { describeError, DrillError } from '../support/errors.ts';
 import { explainSystemError } from '../support/system-error.ts';
@@ -28,7 +29,7 @@ export function exitCodeOf(error: unknown): number {
 /** Prints what went wrong, unless commander already has. @returns the exit code */
 export function reportError(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT.usage;
-  const text = `swarm-drill: ${describeError(explainSystemError(explainBreakdown(error)))}`;
+  const text = `swarm-drill: ${describeError(explainRefusal(explainSystemError(explainBreakdown(error))))}`;
   console.error(wrapWords(audienceOf(process.stderr).show(text), process.stderr.columns));
   return exitCodeOf(error);
 }

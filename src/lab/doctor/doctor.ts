@@ -1,14 +1,16 @@
 // Checks whether drills can run on this machine, and says how to fix problems. Downloads and keeps nothing.
 import { platform } from 'node:os';
+import { DrillError, reasonOf } from '../../support/errors.ts';
 import { judgeEngine } from '../choose-engine.ts';
 import { namedEngine, isEmbedded } from '../engine/contexts.ts';
 import { findEngine } from '../engine/endpoint.ts';
+import { explainRefusal } from '../engine/errors.ts';
 import { isForbidden } from '../engine/reach.ts';
 import { checkEmbeddedLab } from './embedded-rows.ts';
 import { checkEngine, refusedRow, replacedRow } from './engine-rows.ts';
 import { checkKernelOf, checkThisKernel, OTHER_KERNEL } from './kernel-rows.ts';
 import { checkCompose } from './compose-row.ts';
-import { type DoctorRow, ok } from './row.ts';
+import { type DoctorRow, impossible, ok } from './row.ts';
 
 /** @param engine as given with --engine. Default: what a run would choose @returns `lab`: whether drills can run here */
 export async function runDoctor(engine?: string): Promise<{ observed: DoctorRow[]; lab: boolean }> {
@@ -46,9 +48,16 @@ async function checkLab(option: string | undefined): Promise<LabRows> {
     // Who may not ask an engine is not root, and has no use for the embedded lab.
     return found.tried.some(isForbidden) ? { deciding: rows, kernel: thisKernel } : embedded(rows);
   }
-  const choice = await judgeEngine(found.host, option);
-  if (choice.kind === 'embedded') return embedded(choice.insteadOf ? [replacedRow(choice.insteadOf)] : []);
-  // The check of another machine's kernel would start a container there.
-  if (choice.kind === 'refused') return { deciding: [refusedRow(choice)], kernel: [] };
-  return { deciding: await checkEngine(found, named), kernel: await checkKernelOf(found.host) };
+  try {
+    const choice = await judgeEngine(found.host, option);
+    if (choice.kind === 'embedded')
+      return await embedded(choice.insteadOf ? [replacedRow(choice.insteadOf)] : []);
+    // The check of another machine's kernel would start a container there.
+    if (choice.kind === 'refused') return { deciding: [refusedRow(choice)], kernel: [] };
+    return { deciding: await checkEngine(found, named), kernel: await checkKernelOf(found.host) };
+  } catch (thrown) {
+    const error = explainRefusal(thrown, found.host);
+    if (!(error instanceof DrillError) || error.code !== 'engine-refuses') throw error;
+    return { deciding: [impossible('Docker engine', reasonOf(error), error.hint ?? '')], kernel: [] };
+  }
 }

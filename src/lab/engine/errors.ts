@@ -1,4 +1,5 @@
 // Errors of the Engine API.
+import { DrillError } from '../../support/errors.ts';
 
 export const CHECK_ENGINE_LOG =
   "Check the log of the Docker engine. If swarm-drill started its own engine for a drill, the log is <drill name>/logs/lab-engine.log in the run's report directory.";
@@ -13,6 +14,19 @@ export class EngineError extends Error {
     this.name = 'EngineError';
     this.statusCode = statusCode;
   }
+}
+
+/** Returns a refused call that nothing has handled as an error for the user, and any other error as it is. @param address of the engine */
+export function explainRefusal(error: unknown, address?: string): unknown {
+  if (!(error instanceof EngineError)) return error;
+  const engine = address === undefined ? 'the Docker engine' : `the engine at ${address}`;
+  return new DrillError(`${engine} refused a request with status ${error.statusCode}`, {
+    code: 'engine-refuses',
+    hint: [401, 403, 405].includes(error.statusCode)
+      ? 'swarm-drill needs the whole Docker API. If a socket proxy or an authorization plugin limits it, select an engine without one with --engine.'
+      : 'Check the log of the Docker engine, and try again.',
+    cause: error,
+  });
 }
 
 /** HTTP status of a refused call; undefined for other errors. */
