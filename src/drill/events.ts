@@ -71,6 +71,10 @@ export const Environment = z.object({
   commit: z.string(),
   /** `embedded` or `engine`, with what isolates it. */
   lab: z.string(),
+  isLowPriority: z
+    .literal(true)
+    .optional()
+    .describe('set if the lab gave way to an engine in use; a missed RTO is then inconclusive'),
 });
 export type Environment = Fact<typeof Environment>;
 

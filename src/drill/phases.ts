@@ -38,6 +38,7 @@ import type { Writer } from './writes/writer.ts';
 import { noteServiceLogs } from './service-logs.ts';
 import { commandLine } from '../support/program/shell.ts';
 import { programFrom } from '../support/project.ts';
+import { requireNotLate } from './verdict/low-priority.ts';
 import { NO_DISASTER } from './verdict/verdict.ts';
 import { scaled } from '../support/timeout-scale.ts';
 import { isBrokenConnection } from './verdict/error-meaning.ts';
@@ -343,6 +344,7 @@ export async function runChecks(
     // If the lab has broken down, a failure says nothing about the backup, and neither does a pass of `mustDiffer`.
     if (result.result === 'fail' || check.mustDiffer) await guard.look();
     guard.signal.throwIfAborted();
+    requireNotLate(result);
     journal.write({ event: 'check', check: result });
     results.push(result);
   }

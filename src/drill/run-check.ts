@@ -18,6 +18,7 @@ import { failedWith } from './define-check.ts';
 import { readObservation } from './read-observation.ts';
 import { describeAssertion, isAssertionFailure } from './verdict/assertion.ts';
 import { blameFor, wasTooSlow } from './verdict/blame.ts';
+import { excuseLateError } from './verdict/low-priority.ts';
 import { reasonWithPlace } from './verdict/own-code.ts';
 import { describeUnasked, isUnasked, askOwn } from '../support/own-question.ts';
 import { publishReasons } from './publish-reasons.ts';
@@ -86,12 +87,17 @@ function failOnAssertion(check: Check, error: unknown): Observation {
   return failedWith(check.name, describeAssertion(error, { showsValues: !hasStoredData() }));
 }
 
-/** An error fails the check if the restore is at fault, as with a damaged table. Any other error leaves it unproven. */
+/**
+ * An error fails the check if the restore is at fault, as with a damaged table. Any other error leaves it unproven.
+ * @throws DrillError `late-at-low-priority`
+ */
 function observationOf(error: unknown, { mustDiffer = false }: Check): Observation {
   if (isUnasked(error)) return unproven(found('check-could-not-ask', { error: describeUnasked(error) }));
   // Not with `mustDiffer`, which would then pass on any error.
-  if (blameFor(error, 'verify') === 'finding' && !mustDiffer)
-    return failedBy(found('check-could-not-read', { error: reasonOf(error) }));
+  const isFault = blameFor(error, 'verify') === 'finding' && !mustDiffer;
+  const late = isFault ? excuseLateError(error) : undefined;
+  if (late) throw late;
+  if (isFault) return failedBy(found('check-could-not-read', { error: reasonOf(error) }));
   return unproven(found('check-crashed', { error: reasonWithPlace(error), isTimeout: wasTooSlow(error) }));
 }
 

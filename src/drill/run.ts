@@ -7,7 +7,8 @@ import { seconds, utcNow } from '../support/clock.ts';
 import { describeError, DrillError, hintOf, reasonOf } from '../support/errors.ts';
 import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
-import { explainFailure, wasTooSlow } from './verdict/blame.ts';
+import { blameFor, explainFailure, wasTooSlow } from './verdict/blame.ts';
+import { excuseLateError } from './verdict/low-priority.ts';
 import { withCurrentRun } from './current-run.ts';
 import { runJobPhases } from './job-phases.ts';
 import { Journal } from './journal.ts';
@@ -188,11 +189,13 @@ async function recordFailures(run: RunContext, thrown: unknown): Promise<void> {
   await recordFailure(run, thrown);
 }
 
-async function recordFailure(run: RunContext, error: unknown): Promise<void> {
-  const { drill, phase, runtime, options, guard } = run;
+async function recordFailure(run: RunContext, thrown: unknown): Promise<void> {
+  const { drill, phase, runtime, options } = run;
+  const error = (blameFor(thrown, phase) === 'finding' && excuseLateError(thrown)) || thrown;
   const judged = explainFailure(error, phase, drill.file);
   // An engine stops its containers when it shuts down, so the guard may fire before the engine is unreachable.
-  const mayBeGone = !options.signal.aborted || (error === guard.signal.reason && !guard.isOutOfSpace);
+  const mayBeGone =
+    !options.signal.aborted || (error instanceof DrillError && error.code === 'lab-container-gone');
   const isGone = mayBeGone && (await runtime.engineUnreachable()) !== undefined;
   // If the engine is gone or the drill was stopped, the failure says nothing about the backup.
   const isStopped = options.signal.aborted || isGone;

@@ -3,9 +3,9 @@
 #   setpriv --pdeathsig KILL unshare --mount --pid --net --ipc --uts --fork --kill-child=KILL sh capsule.sh …
 # so that the death of the program, of unshare or of this shell takes every process, mount, link and firewall rule along.
 #   $1 root file system (shared, never written)   $2 data root of the engine   $3 directory for its socket   $4 cgroup name
-#   $5 the layers of the cache, to which the data root has links
+#   $5 the layers of the cache, to which the data root has links   $6 (optional) `give-way`: see give-way.ts, which limits the cgroup
 set -eu
-image=$1 data=$2 socket=$3 cgroup=$4 layers=$5
+image=$1 data=$2 socket=$3 cgroup=$4 layers=$5 priority=${6-}
 
 # One cgroup for the lab in every hierarchy (version 2 has one): this shell and the engine in `engine`, containers next to it,
 # so that everything that the lab leaves there is found by one name.
@@ -49,6 +49,17 @@ mount --bind -o ro "$layers" "$root/layers"
 pivot_root "$root" "$root/.outside"
 cd /
 umount -l /.outside
+
+if [ "$priority" = give-way ]; then
+  ionice -c 2 -n 7 -p $$ || true
+  # Makes the lab the first victim of the OOM killer. Inheriting that is not enough: an engine resets the score in each container, and a
+  # compose file may ask for any. This /proc has only the lab's processes.
+  echo 1000 >/proc/self/oom_score_adj
+  while :; do
+    for score in /proc/[0-9]*/oom_score_adj; do echo 1000 >"$score" || true; done
+    sleep 0.5 || true
+  done 2>/dev/null &
+fi
 
 # Nothing answers DNS in here; a name server that refuses at once beats one that has to be waited for.
 echo 'nameserver 127.0.0.1' >/etc/resolv.conf

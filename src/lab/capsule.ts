@@ -4,11 +4,13 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { seconds } from '../support/clock.ts';
 import { DrillError } from '../support/errors.ts';
+import { formatSize } from '../support/size.ts';
 import { waitUntil } from '../support/poll.ts';
 import { runProgram } from '../support/program/command.ts';
 import { lastLine } from '../support/program/command-reason.ts';
 import { cgroupOf, removeLab } from './embedded-homes.ts';
 import { connect, unreachableReason } from './engine/connect.ts';
+import { limitLab } from './give-way.ts';
 import { layersDirectory } from './unpacked/records.ts';
 
 const CAPSULE = join(import.meta.dirname, 'capsule.sh');
@@ -21,11 +23,24 @@ export const tryNamespaces = (): Promise<unknown> => runProgram('unshare', [...U
 
 export type Capsule = Awaited<ReturnType<typeof startCapsule>>;
 
+interface CapsuleOptions {
+  /** Whether it outlives this process. Default false. */
+  readonly keep?: boolean;
+  /** Whether it runs at low priority, and with a memory limit. */
+  readonly givesWay: boolean;
+}
+
 /** Starts an engine in its own namespaces, with the data root `data`. */
-export async function startCapsule(home: string, rootfs: string, data: string, { keep = false } = {}) {
+export async function startCapsule(
+  home: string,
+  rootfs: string,
+  data: string,
+  { keep = false, givesWay }: CapsuleOptions,
+) {
   const socketDirectory = join(home, 'socket');
   await mkdir(socketDirectory, { recursive: true });
   const name = cgroupOf(home);
+  const limits = givesWay ? limitLab(name) : undefined;
   const inside = [
     'unshare',
     ...UNSHARE,
@@ -37,6 +52,7 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
     socketDirectory,
     name,
     layersDirectory(),
+    ...(givesWay ? ['give-way'] : []),
   ];
   const [file, args] = keep ? ['unshare', inside.slice(1)] : ['setpriv', ['--pdeathsig', 'KILL', ...inside]];
   // To a file, because a kept lab outlives this process.
@@ -61,6 +77,7 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
   const capsule = {
     host,
     log,
+    limits,
     process: child,
     /** Returns where this process finds the engine's root directory. */
     root: async (): Promise<string> => `/proc/${await firstProcess()}/root`,
@@ -87,7 +104,10 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
     await capsule.kill();
     const output = await logText();
     await removeLab(home);
-    throw new DrillError("the embedded lab (swarm-drill's own Docker engine) did not start", {
+    const within = limits?.memoryBytes
+      ? ` with its limit of ${formatSize(limits.memoryBytes)} of memory`
+      : '';
+    throw new DrillError(`the embedded lab (swarm-drill's own Docker engine) did not start${within}`, {
       code: 'no-engine',
       output,
       hint: "Look for the cause in the engine's output, which is shown with this error. Or start a Docker engine yourself, and pass its address with --engine.",

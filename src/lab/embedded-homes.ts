@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { seconds } from '../support/clock.ts';
 import { waitUntil } from '../support/poll.ts';
 import { cacheDirectory } from '../support/cache-directory.mjs';
+import { leaveLab } from './give-way.ts';
 import { KEPT_MS, ownerIsAlive, ownerIsGone, ownerOf } from './labels.ts';
 
 /** Marks a lab that outlives the process that opened it, and names that process. */
@@ -53,6 +54,7 @@ export async function removeLab(home: string): Promise<boolean> {
   const gone = await waitUntil(
     'the processes of the lab to end',
     async () => {
+      leaveLab(cgroupOf(home));
       for (const cgroup of cgroups) await removeCgroup(cgroup);
       const held = cgroups.find((cgroup) => existsSync(cgroup));
       return held === undefined ? { done: true } : { notYet: `${held} is in use` };

@@ -4,18 +4,28 @@ import { utimes } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import { reasonOf } from '../support/errors.ts';
+import { formatSize } from '../support/size.ts';
 import { runProgram } from '../support/program/command.ts';
 import { isInImage } from '../support/project.ts';
 import { writeAtomically } from '../support/write-file.ts';
 import { startCapsule, tryNamespaces } from './capsule.ts';
 import { createHome, KEPT, removeLab, sweepEmbedded } from './embedded-homes.ts';
+import { isEngineInUseHere } from './engine-use.ts';
 import { debianImage } from './image/debian.ts';
 import { nodeRecipe, nodeRecipeOf, nodeRole } from './image/engine-versions.ts';
 import { isTested, ENGINE_VERSIONS, type TestedVersion } from '../support/engine-version.ts';
 import { builtFrom, isNamed, isRecipe, localReference, toolsRecipe } from './image/images.ts';
 import { pullUntested } from './image/untested-versions.ts';
 import { ownerOf } from './labels.ts';
-import type { ImageFact, ImageRecipe, Lab, LabOptions, MissingEngine, StoppableOptions } from './lab.ts';
+import type {
+  ImageFact,
+  ImageRecipe,
+  Lab,
+  LabLimits,
+  LabOptions,
+  MissingEngine,
+  StoppableOptions,
+} from './lab.ts';
 import { factsOf, findImages, type ImageSource, importOf } from './named/find.ts';
 import { hostSource, sourceBeside } from './named/sources.ts';
 import { inTemplate } from './prepare.ts';
@@ -62,6 +72,7 @@ export async function openEmbedded(
   const { keep = false, signal } = options;
   if (insteadOf)
     progress(`${insteadOf.reason}, so the drills run in the embedded lab, swarm-drill's own engine`);
+  const givesWay = insteadOf !== undefined || (await isEngineInUseHere());
   await sweepEmbedded();
   const source = insteadOf ? sourceBeside(insteadOf.address) : hostSource;
   const { versions, untested, ofNodes, named, missingEngines } = await untilStopped(signal, () =>
@@ -72,11 +83,10 @@ export async function openEmbedded(
   const home = await createHome();
   const data = join(home, 'data');
   const loads = new Map([...ofLab, ...ofNodes].map((recipe) => [localReference(recipe), loadOf(recipe)]));
-  const unpacked = await provideImages(
-    home,
-    [...loads.values(), ...untested.loads, ...named.loads],
+  const unpacked = await provideImages(home, [...loads.values(), ...untested.loads, ...named.loads], {
     signal,
-  ).catch(async (error: unknown) => {
+    givesWay,
+  }).catch(async (error: unknown) => {
     await removeLab(home);
     throw error;
   });
@@ -88,7 +98,9 @@ export async function openEmbedded(
     ...ofNodes.map(imageOf),
     ...imagesOf(named.loads),
   ]);
-  const capsule = await startCapsule(home, filesOf(imageOf(nodeRecipe)), data, { keep });
+  const capsule = await startCapsule(home, filesOf(imageOf(nodeRecipe)), data, { keep, givesWay });
+  const { limits } = capsule;
+  if (limits) progress(describeLimits(limits));
   if (keep) {
     await writeAtomically(join(home, 'owner'), ownerOf(capsule.process.pid ?? 0));
     await writeAtomically(join(home, KEPT), ownerOf(process.pid));
@@ -102,8 +114,8 @@ export async function openEmbedded(
   return {
     host: capsule.host,
     kind: 'embedded',
-    description:
-      'embedded lab: an engine in its own process, mount and network namespaces, without a route to anything',
+    description: `embedded lab: an engine in its own process, mount and network namespaces, without a route to anything${givesWay ? '; at low priority' : ''}`,
+    limits,
     log: capsule.log,
     root: await capsule.root(),
     volumes: join(data, 'volumes'),
@@ -119,6 +131,11 @@ export async function openEmbedded(
     },
   };
 }
+
+const describeLimits = ({ memoryBytes }: LabLimits): string =>
+  memoryBytes === undefined
+    ? 'starting at low priority, but without a memory limit, because the kernel offers no memory cgroup'
+    : `starting at low priority, with at most ${formatSize(memoryBytes)} of memory`;
 
 const loadOf = (recipe: ImageRecipe): Unpackable => importOf({ reference: localReference(recipe) }, recipe);
 

@@ -1,6 +1,9 @@
 // Tells whether an engine is used for something other than drills. It only reads.
 import { readFile } from 'node:fs/promises';
+import { seconds } from '../support/clock.ts';
 import type { ContainerSummary, EngineInfo } from './engine/api.ts';
+import { connect } from './engine/connect.ts';
+import { listLocalSockets } from './engine/endpoint.ts';
 import type { Engine } from './engine/engine.ts';
 import { CACHE_LABEL, RUN_LABEL, TOOL_LABEL } from './labels.ts';
 
@@ -16,6 +19,22 @@ export async function describeUse(engine: Engine, info: EngineInfo): Promise<str
     .map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
   if (first === undefined) return undefined;
   return `it has the container "${first}"${more.length > 0 ? ` and ${more.length} more` : ''}`;
+}
+
+/** An engine that is there, and does not show that it is free, counts as in use: it may be overloaded, or behind a proxy. */
+export async function isEngineInUse(socket: string): Promise<boolean> {
+  try {
+    const engine = connect(socket).withLimit(seconds(5));
+    return (await describeUse(engine, await engine.info())) !== undefined;
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    return !['ENOENT', 'ENOTDIR', 'ECONNREFUSED', 'usage'].includes(code);
+  }
+}
+
+export async function isEngineInUseHere(): Promise<boolean> {
+  for (const socket of listLocalSockets()) if (await isEngineInUse(socket)) return true;
+  return false;
 }
 
 const isOfDrills = ({ Labels }: ContainerSummary): boolean =>

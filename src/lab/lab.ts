@@ -13,6 +13,8 @@ export interface LabFacts {
   readonly kind: 'embedded' | 'engine';
   /** For the report: which engine it is, and what isolates it. */
   readonly description: string;
+  /** Set if the lab gives way to an engine that is in use. */
+  readonly limits?: LabLimits | undefined;
   /** Path of the engine's log, if this program started the engine. */
   readonly log?: string;
   /** Root directory of the engine on this machine, if it is here: `proc/<pid>/root` in it has a container's files. */
@@ -30,6 +32,14 @@ export interface LabFacts {
   readonly missingEngines?: readonly MissingEngine[];
   /** Requested images that were not found. */
   readonly missingImages?: readonly MissingImage[];
+}
+
+/** Of an embedded lab with low priority. */
+export interface LabLimits {
+  /** The name of its cgroup. */
+  readonly cgroup: string;
+  /** Undefined if the kernel offers no memory controller. */
+  readonly memoryBytes: number | undefined;
 }
 
 /**

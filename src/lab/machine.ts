@@ -23,7 +23,8 @@ export async function measureMachine(lab: LabFacts): Promise<Machine> {
   if (lab.kind === 'engine')
     return { name, cores: NCPU, availableBytes: parseMemory(await readMemory(lab, engine)) };
   // Both respect the limits of containers and cgroups.
-  return { name, cores: availableParallelism(), availableBytes: process.availableMemory() };
+  const availableBytes = Math.min(process.availableMemory(), lab.limits?.memoryBytes ?? Infinity);
+  return { name, cores: availableParallelism(), availableBytes };
 }
 
 /** This file shows the whole machine even in a container. */

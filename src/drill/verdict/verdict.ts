@@ -23,6 +23,8 @@ export interface VerdictFacts {
   readonly hasNoApplication?: boolean;
   /** Set after a power cut. One that drops no writes is only a process crash. */
   readonly powerCut?: { readonly dropsWrites: boolean } | undefined;
+  /** Whether the lab gave way to production, so that no time of the recovery can be held against it. */
+  readonly isLowPriority?: boolean | undefined;
   readonly basis: Basis;
   readonly objectives: RecordedObjectives;
   readonly actual: Actual;
@@ -44,11 +46,20 @@ interface Objection {
   readonly reason: string;
   /** How many things are wrong, if the reason names the first of them. */
   readonly things: number;
-  /** The required check that is unproven, or the clean-up that has left something. */
-  readonly about?: CheckResult | 'cleanup';
+  /** The required check that is unproven, the clean-up that has left something, or the RTO that was missed at low priority. */
+  readonly about?: CheckResult | 'cleanup' | 'priority';
 }
 const red = (reason: string, things = 1): Objection => ({ verdict: 'not-recovered', reason, things });
 const unclear = (reason: string): Objection => ({ verdict: 'inconclusive', reason, things: 1 });
+
+export const AT_LOW_PRIORITY = 'at low priority, beside an engine that is in use';
+export const MEASURE_ELSEWHERE =
+  'The drill gave way to production, so a real recovery may be faster. To test the RTO, run the drill on a spare engine with --engine, or when this machine is less busy.';
+const late = (reason: string): Objection => ({ ...unclear(reason), about: 'priority' });
+
+/** Whether the check says only that the recovery is too slow, in a drill that can't tell. */
+export const isSlowAtLowPriority = (check: CheckResult, isLowPriority = false): boolean =>
+  isLowPriority && check.kind === 'whole-in-time' && check.result === 'fail';
 
 const listObjections = (facts: VerdictFacts): Objection[] => [
   ...ofFailures(facts),
@@ -72,7 +83,7 @@ export function judge(facts: VerdictFacts): { verdict: Verdict; reason: string }
   return { verdict, reason: `${worst[0]?.reason}${more}` };
 }
 
-/** Returns the unproven required check or the clean-up, if it is the reason of an inconclusive verdict. */
+/** Returns what the reason of an inconclusive verdict is about. */
 export function findDeciding(facts: VerdictFacts): Objection['about'] {
   const objections = listObjections(facts);
   return objections.every(({ verdict }) => verdict === 'inconclusive') ? objections[0]?.about : undefined;
@@ -96,9 +107,9 @@ const ofFailures = ({ failures, stored = false }: VerdictFacts): Objection[] =>
   });
 
 /** A test suite has its output below the first line. */
-const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =>
+const ofFailedChecks = ({ checks, stored = false, isLowPriority }: VerdictFacts): Objection[] =>
   checks
-    .filter((check) => check.result === 'fail')
+    .filter((check) => check.result === 'fail' && !isSlowAtLowPriority(check, isLowPriority))
     .map((check) =>
       stored && check.differences[0] !== undefined
         ? red(
@@ -125,11 +136,15 @@ function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
   for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts))
     if (measured === null)
       yield unclear(`${objective} of ${plain(asked)} could not be checked: ${name} was ${words}`);
+    else if (isMissed && objective === 'RTO' && facts.isLowPriority)
+      yield late(`RTO missed ${AT_LOW_PRIORITY}: ${name} is ${words}, ${plain(asked)} allowed`);
     else if (isMissed)
       yield red(
         `${objective} missed: ${name} is ${words}, ${plain(asked)} allowed`,
         isCounted(objective) ? 0 : 1,
       );
+  for (const check of facts.checks)
+    if (isSlowAtLowPriority(check, facts.isLowPriority)) yield late(`${AT_LOW_PRIORITY}: ${check.detail}`);
 }
 
 /** Returns the objectives that were set, each with what was measured. A lower bound of the RPA meets no RPO, however small it is. */

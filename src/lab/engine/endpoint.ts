@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { DrillError, reasonOf, usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';
 import { clientAt, connect, unreachableReason } from './connect.ts';
-import { addressOfContext, currentContext, listContexts } from './contexts.ts';
+import { addressOfContext, currentContext, listContexts, namedEngine } from './contexts.ts';
 import { howToReach } from './reach.ts';
 import { type Endpoint, openTunnel } from './tunnel.ts';
 
@@ -70,6 +70,19 @@ export async function findEngine(named?: string): Promise<{ host: string | undef
 async function reasonAgainst(address: string): Promise<string | undefined> {
   await using endpoint = await openEndpoint(address);
   return await unreachableReason(connect(endpoint.host));
+}
+
+/** Returns the sockets at which this machine may have an engine: the usual ones, and those that the user's settings name. */
+export function listLocalSockets(): string[] {
+  const addresses = [namedEngine() ?? [], candidates()].flat().flatMap((one) => {
+    try {
+      return URL.canParse(one) ? one : (addressOfContext(one) ?? []);
+    } catch {
+      // Only a context with TLS is refused, and that is no socket.
+      return [];
+    }
+  });
+  return [...new Set(addresses.filter((one) => one.startsWith('unix:')))];
 }
 
 function candidates(): string[] {

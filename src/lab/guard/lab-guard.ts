@@ -1,5 +1,5 @@
-// Stops a drill whose lab can no longer be trusted: a disk is about to fill up, or somebody else has ended one of its containers. Whatever
-// fails after that says nothing about the backup.
+// Stops a drill whose lab can no longer be trusted: a disk is about to fill up, the kernel has killed a process for memory, or
+// somebody else has ended one of its containers. Whatever fails after that says nothing about the backup.
 import { setImmediate } from 'node:timers/promises';
 import { orTimedOut } from '../../support/abort.ts';
 import { seconds } from '../../support/clock.ts';
@@ -15,11 +15,14 @@ import type { LabFacts } from '../lab.ts';
 import { DRILL_LABEL, PART_LABEL, ROLE_LABEL, RUN_LABEL } from '../labels.ts';
 import { openEnginePlaces } from './engine-places.ts';
 import { KillSwitches } from './kill-switches.ts';
+import { MemoryKills } from './memory-kills.ts';
 
 /** An engine that takes longer has its own error. */
 const LOOK_LIMIT = seconds(10);
 /** Between two looks for new nodes. None starts a service sooner. */
 const NEW_NODES_MS = 500;
+/** Between two looks for processes that were killed for memory. */
+const KILLS_MS = 250;
 
 /** What the guard needs of a `Site`. */
 interface Site {
@@ -47,6 +50,7 @@ export class LabGuard implements Guard {
   readonly #stopping = new AbortController();
   readonly #space = new SpaceGuard((error) => this.#stopWriters(error));
   readonly #switches: KillSwitches;
+  readonly #kills: MemoryKills | undefined;
   readonly #opened: Disposable[] = [this.#space];
   /** For each site, the labels of its containers. */
   readonly #sites: string[][] = [];
@@ -59,6 +63,12 @@ export class LabGuard implements Guard {
       if (this.#space.isTight) await this.#forEach((id) => this.#switches.install(id), ROLE_LABEL);
     };
     this.#opened.push(this.#switches, pollEvery(NEW_NODES_MS, install));
+    this.#kills = lab.limits && new MemoryKills(lab.limits);
+    if (this.#kills)
+      this.#opened.push(
+        this.#kills,
+        pollEvery(KILLS_MS, async () => this.#lookForKills()),
+      );
   }
 
   /** @param reports the drill's report directory */
@@ -94,6 +104,7 @@ export class LabGuard implements Guard {
   }
 
   async look(): Promise<void> {
+    this.#lookForKills();
     // The engine locks a container from its kill until the event is sent, so the event is on its way when `inspect` answers.
     const look = () =>
       Promise.all([this.#space.look(), this.#forEach((id) => this.#engine.containers.inspect(id))]);
@@ -103,6 +114,11 @@ export class LabGuard implements Guard {
 
   [Symbol.dispose](): void {
     for (const one of this.#opened.splice(0)) one[Symbol.dispose]();
+  }
+
+  #lookForKills(): void {
+    const error = this.#kills?.find();
+    if (error) this.#stopping.abort(error);
   }
 
   /** A server or an application goes on writing after the drill has stopped sending. */

@@ -14,7 +14,7 @@ import {
   unpackedDirectory,
   type UnpackedImage,
 } from './records.ts';
-import { unpack } from './unpack.ts';
+import { unpack, type UnpackOptions } from './unpack.ts';
 
 const keysOf = (load: Unpackable): string[] => load.images.map((image) => keyIn(load, image));
 
@@ -25,7 +25,7 @@ export const isUnpacked = (load: Unpackable): boolean =>
 export async function provideImages(
   home: string,
   loads: readonly Unpackable[],
-  signal: AbortSignal,
+  options: UnpackOptions,
 ): Promise<Map<string, UnpackedImage>> {
   const limit = readLimit();
   const keys = loads.flatMap(keysOf);
@@ -39,12 +39,12 @@ export async function provideImages(
     const missing = loads.filter((load) => !isUnpacked(load));
     if (missing.length > 0) {
       progress('unpacking the images once, for all drills');
-      await unpack(missing, await readRecords(), signal);
+      await unpack(missing, await readRecords(), options);
       await makeRoom(limit, inUse);
     }
     const wanted = (await readRecords()).filter(({ key }) => keys.includes(key));
     return new Map(wanted.map((image) => [image.reference, image]));
   };
   const waiting = (): void => progress('waiting for another swarm-drill that is unpacking images');
-  return withLock(unpackedDirectory(), provide, { waiting, signal });
+  return withLock(unpackedDirectory(), provide, { waiting, signal: options.signal });
 }

@@ -14,18 +14,26 @@ import { type LoadRunner, loadAll } from '../named/load.ts';
 import { filesOf, linkImages, takeImage } from './data-root.ts';
 import { keyIn, type Unpackable, type UnpackedImage, writeRecord } from './records.ts';
 
+export interface UnpackOptions {
+  readonly signal: AbortSignal;
+  /** As for `startCapsule`. */
+  readonly givesWay: boolean;
+}
+
 /** @param known all that the cache has @throws DrillError `image-load`, `no-engine` */
 export async function unpack(
   loads: readonly Unpackable[],
   known: readonly UnpackedImage[],
-  signal: AbortSignal,
+  { signal, givesWay }: UnpackOptions,
 ): Promise<void> {
   const home = await createHome();
   const data = join(home, 'data');
   try {
     await linkImages(data, known, { hasNames: false });
     const node = known.find(({ reference }) => reference === localReference(nodeRecipe));
-    const capsule = await startCapsule(home, node ? filesOf(node) : await extractNode(home), data);
+    const capsule = await startCapsule(home, node ? filesOf(node) : await extractNode(home), data, {
+      givesWay,
+    });
     const loaded = await orAborted(signal, () => loadInto(capsule, loads)).finally(() => capsule.kill());
     for (const image of loaded) await writeRecord(await takeImage(data, image));
     for (const load of loads) await load.discard?.();

@@ -45,6 +45,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const basis = findBasis(checks, plan?.stored === true, production?.nodesWithoutManifest);
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
+  const environment = selectEvents(events, 'environment').at(-1)?.environment ?? null;
   const [powerCut] = selectEvents(events, 'power-cut');
   const isProcessCrash = powerCut?.dropsWrites === false;
   const runbooks = selectFacts(events, 'runbook');
@@ -75,6 +76,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
       stored: plan?.stored === true || plan?.job === true,
       hasNoApplication: plan?.hasNoApplication === true,
       powerCut,
+      isLowPriority: environment?.isLowPriority,
       basis,
       objectives,
       actual,
@@ -141,7 +143,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     artifacts: selectEvents(events, 'artifact').map(({ artifact }) => artifact),
     disaster: proof,
     topologies: { before: nodesAt('before'), after: nodesAt('after') },
-    environment: selectEvents(events, 'environment').at(-1)?.environment ?? null,
+    environment,
     ...(plan?.untestedEngines && { untestedEngines: plan.untestedEngines }),
     logs: selectFacts(events, 'log'),
     ...(attachments.length > 0 && { attachments }),

@@ -1,5 +1,5 @@
 // Renders junit.xml of a run, for CI servers: a suite per drill, a case per check, and one each for end, objectives and verdict.
-import { listObjectives } from '../../drill/verdict/verdict.ts';
+import { isSlowAtLowPriority, listObjectives } from '../../drill/verdict/verdict.ts';
 import { formatSeconds } from '../../support/clock.ts';
 import { HASHED_VALUE } from '../../drill/shown-text.ts';
 import { freeName } from '../../support/free-name.ts';
@@ -41,13 +41,13 @@ const listCases = (report: Report) => [
 ];
 
 /** CI servers follow a case by its name, and a digest changes with its key. */
-function listChecks({ checks }: Report) {
+function listChecks(report: Report) {
   const taken = new Set<string>();
-  return checks.map((check) => {
+  return report.checks.map((check) => {
     const bare = check.name.replaceAll(HASHED_VALUE, '…');
     const name = bare === check.name ? bare : freeName(bare, taken);
     taken.add(name);
-    return { name: `check: ${name}`, seconds: check.seconds, problem: judgeCheck(check) };
+    return { name: `check: ${name}`, seconds: check.seconds, problem: judgeCheck(check, report) };
   });
 }
 
@@ -69,7 +69,8 @@ function judgeObjectives(report: Report): Problem | null {
       .map(({ objective, asked, name, words }) => `${objective} ${formatSeconds(asked)}, ${name} ${words}`)
       .join('; ');
   if (objectives.length === 0) return { kind: 'skipped', message: 'the drill has no objective' };
-  if (missed.length > 0) return { kind: 'failure', message: describe(missed) };
+  const isExcused = report.environment?.isLowPriority && missed.every(({ objective }) => objective === 'RTO');
+  if (missed.length > 0) return { kind: isExcused ? 'error' : 'failure', message: describe(missed) };
   return open.length > 0 ? { kind: 'error', message: describe(open) } : null;
 }
 
@@ -85,10 +86,12 @@ function judgeVerdict(report: Report): Problem | null {
   };
 }
 
-function judgeCheck(check: Report['checks'][number]): Problem | null {
+function judgeCheck(check: Report['checks'][number], { environment }: Report): Problem | null {
   const detail = check.differences.join('\n');
   if (check.result === 'pass') return null;
-  if (check.result === 'fail') return { kind: 'failure', message: check.detail, detail };
+  const isExcused = isSlowAtLowPriority(check, environment?.isLowPriority);
+  if (check.result === 'fail')
+    return { kind: isExcused ? 'error' : 'failure', message: check.detail, detail };
   return {
     kind: check.required ? 'error' : 'skipped',
     message: `${statusOf(check)}: ${check.detail}`,

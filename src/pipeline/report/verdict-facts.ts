@@ -6,6 +6,7 @@ import type { Report } from './schema.ts';
 
 export const verdictFactsOf = (report: Report): VerdictFacts => ({
   stored: report.stored !== undefined || report.job !== undefined,
+  isLowPriority: report.environment?.isLowPriority,
   basis: basisOf(report),
   objectives: report.objectives,
   actual: report.actual,
@@ -21,9 +22,13 @@ export const verdictFactsOf = (report: Report): VerdictFacts => ({
 /** Returns the unproven required check that is the reason of the verdict, if one is. */
 export function findDecidingUnproven(report: Report): CheckResult | undefined {
   const deciding = findDeciding(verdictFactsOf(report));
-  return deciding === 'cleanup' ? undefined : deciding;
+  return typeof deciding === 'string' ? undefined : deciding;
 }
 
 /** Whether the leftovers of the clean-up are all that is wrong. */
 export const isDecidedByCleanup = (report: Report): boolean =>
   findDeciding(verdictFactsOf(report)) === 'cleanup';
+
+/** Whether the reason of the verdict is an RTO that was missed at low priority. */
+export const isDecidedByPriority = (report: Report): boolean =>
+  findDeciding(verdictFactsOf(report)) === 'priority';

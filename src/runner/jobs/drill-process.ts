@@ -1,6 +1,7 @@
 // The parent's handle on a drill's process: its output, its result, and ways to stop it.
 import { createInterface } from 'node:readline';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
+import { joinLab } from '../../lab/give-way.ts';
 import { type ProcessAhead, startIdleProcess } from './idle-process.ts';
 import type { DrillEnd, FromWatched, Start, ToDrill, Unpublished } from './messages.ts';
 import { keepLeftOut } from '../../support/redaction/left-out.ts';
@@ -29,6 +30,7 @@ export function startDrillProcess({
   ...start
 }: ProcessOptions) {
   const child = ahead?.take() ?? startIdleProcess(main);
+  if (start.lab.limits && child.pid !== undefined) joinLab(start.lab.limits, child.pid);
   for (const stream of [child.stdout, child.stderr]) if (stream) createInterface(stream).on('line', print);
   // A message to a process that has just ended is lost. The `close` event reports that end.
   const send = (message: ToDrill): void => void child.send(message, () => undefined);

@@ -54,6 +54,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
         tool: `${toolVersion()}, Node.js ${process.version}`,
         commit: await readCommit(PROJECT),
         lab: lab.description,
+        ...(lab.limits && { isLowPriority: true }),
       };
     },
     openGuard: (reports) => LabGuard.open(lab, reports),

@@ -1,5 +1,5 @@
 // What to do about the result of a drill, for its page and the terminal.
-import { listObjectives } from '../../../drill/verdict/verdict.ts';
+import { listObjectives, MEASURE_ELSEWHERE } from '../../../drill/verdict/verdict.ts';
 import { detailOf } from '../../../model/check-messages.ts';
 import { adviceOf, statementOf } from '../../../model/finding.ts';
 import { type CheckResult, isOfKind, kindOf } from '../../../model/check.ts';
@@ -7,7 +7,7 @@ import type { CheckKind } from '../../../model/check-kinds.ts';
 import { isUnresolved } from '../check-status.ts';
 import { restoredNothing } from '../job-failure.ts';
 import type { Report } from '../schema.ts';
-import { isDecidedByCleanup } from '../verdict-facts.ts';
+import { isDecidedByCleanup, isDecidedByPriority } from '../verdict-facts.ts';
 import { listSources } from './drill/backup-view.ts';
 import { reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
@@ -27,6 +27,7 @@ export function adviseOn(report: Report): string {
         ? adviseOnRepair(report)
         : `This result says nothing about the backup. ${failure.phase === 'seed' ? 'The drill stopped while it set up the application and its fixtures. ' : ''}If the error is in the code of the drill, correct that code. Otherwise, check the machine with \`swarm-drill doctor\`. Then run the drill again.`)
     );
+  if (isDecidedByPriority(report)) return MEASURE_ELSEWHERE;
   const lacksManifest = checks.some(
     (one) =>
       isOfKind(one, 'matches-production') && one.required && one.result === 'unproven' && !one.notChecked,

@@ -80,14 +80,21 @@ function describeRun(
 function deriveVerdict(report: Report): { verdict: Verdict; because: string } {
   const { actual, objectives, checks, failure, disaster, cleanup } = report;
   const { rtoSeconds: rto, rpoSeconds: rpo } = objectives;
+  const failed = checks.filter(({ result }) => result === 'fail');
+  const slow = [
+    ...failed.filter(({ kind }) => kind === 'whole-in-time').map(({ name }) => `"${name}" failed`),
+    ...(rto !== null && actual.rtaSeconds !== null && actual.rtaSeconds > rto ? ['RTO missed'] : []),
+  ];
+  const isLowPriority = report.environment?.isLowPriority === true;
   const missed = [
     ...(failure?.blame === 'finding' ? [`${failure.phase} failed`] : []),
-    ...checks.filter(({ result }) => result === 'fail').map(({ name }) => `"${name}" failed`),
-    ...(rto !== null && actual.rtaSeconds !== null && actual.rtaSeconds > rto ? ['RTO missed'] : []),
+    ...failed.filter(({ kind }) => kind !== 'whole-in-time').map(({ name }) => `"${name}" failed`),
+    ...(isLowPriority ? [] : slow),
     ...(rpo !== null && missesRpo(actual, rpo) ? ['RPO missed'] : []),
   ];
   if (missed.length > 0) return { verdict: 'not-recovered', because: missed.join(', ') };
   const open = [
+    ...slow.map((one) => `${one} at low priority`),
     ...(failure ? [`the drill stopped in ${failure.phase}`] : []),
     ...(report.complete ? [] : ['the journal is truncated']),
     ...(report.damagedLines > 0 ? ['the journal is damaged'] : []),
