@@ -15,6 +15,8 @@ type NodeOf<Type> = Extract<SyntaxNode, { readonly type: Type }>;
 /** Deeper nodes are left out, so that no script can overflow the stack. */
 const DEEPEST = 200;
 const MOST_ERRORS = 200;
+/** In characters. The rest of a script is left out: one of short commands takes a thousand times its size in memory. */
+export const LONGEST_SCRIPT = 150_000;
 
 /** Never fails: a line that is no shell, such as one with a placeholder, is left out. */
 export class ShellScript {
@@ -23,7 +25,7 @@ export class ShellScript {
   readonly #text: string;
 
   constructor(text: string) {
-    const { root, source } = parseAroundErrors(text);
+    const { root, source } = parseAroundErrors(text.slice(0, LONGEST_SCRIPT));
     this.#text = source;
     const lineAt = lineFinder(source);
     const nodes: Located[] = [];

@@ -1,5 +1,6 @@
 // Reads the procedure that people follow: a script, or a page whose blocks of commands one shell runs.
 import { usage } from '../../../support/errors.ts';
+import { LONGEST_SCRIPT } from '../../../support/shell/script.ts';
 import { sha256 } from '../../../support/sha256.ts';
 import { type Block, findBlocks } from './read-page.ts';
 import { BECOMES_ROOT, hasPrompt, isCommand, typedIn } from './read-session.ts';
@@ -46,22 +47,36 @@ const SESSIONS = /^(?:console|(?:bash|shell)-?session)$/;
 const PLAIN = /^(?:|text|txt|plain|plaintext|none|zsh|shell-script|shellscript|sh-session|terminal)$/;
 
 /** In characters. */
-const LONGEST = 5_000_000;
+const LONGEST_PAGE = 5_000_000;
+
+/** @throws DrillError `usage` for a script that could be read only in part */
+function requireShort(name: string, script: string): string {
+  if (script.length <= LONGEST_SCRIPT) return script;
+  throw usage(
+    `${name}: more than ${LONGEST_SCRIPT / 1e3} kB of commands, the limit for a script`,
+    'Check that this is the file you meant. If it is, use a short script that calls it.',
+  );
+}
 
 export const isPage = (name: string): boolean => /\.(?:md|mdx|markdown|rst)$/i.test(name);
 
 /** @param name of the file @throws DrillError `usage` for a page without a block of commands, and for a section or placeholder that it lacks */
 export function readRunbook(name: string, text: string, { section, values = {} }: Chosen = {}): Runbook {
-  if (text.length > LONGEST)
+  if (text.length > LONGEST_PAGE)
     throw usage(
-      `${name}: larger than ${LONGEST / 1e6} MB, the limit for a runbook`,
+      `${name}: larger than ${LONGEST_PAGE / 1e6} MB, the limit for a runbook`,
       'Check that `runbook` in the drill names the right file. If it does, split the file.',
     );
   const digest = sha256(text);
   if (!isPage(name) && section !== undefined)
     throw usage(`runbook.section: ${name} is a script, and has no sections`, 'Remove `section`.');
   if (!isPage(name))
-    return { lines: text.split('\n'), script: fillIn(name, text, values), steps: [], digest };
+    return {
+      lines: text.split('\n'),
+      script: requireShort(name, fillIn(name, text, values)),
+      steps: [],
+      digest,
+    };
   // Copied from a page, commands have no carriage returns.
   const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
   const { runnable: all, unclear } = sortBlocks(name, lines);
@@ -87,7 +102,7 @@ export function readRunbook(name: string, text: string, { section, values = {} }
   return {
     lines,
     digest,
-    script: fillIn(name, commands.join('\n'), values),
+    script: requireShort(name, fillIn(name, commands.join('\n'), values)),
     steps: blocks.map(({ headings, first, last, options }) => ({
       name: headings.at(-1) ?? '',
       first,

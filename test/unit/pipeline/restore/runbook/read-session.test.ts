@@ -53,4 +53,8 @@ test('a block that is left out is named, with the reason', () => {
 
 test('a runbook beyond the limit is refused', () => {
   expect(() => readRunbook('r.sh', '#'.repeat(5_000_001))).toThrow('r.sh: larger than 5 MB');
+  const commands = 'ls\n'.repeat(50_001);
+  expect(() => readRunbook('r.sh', commands)).toThrow('r.sh: more than 150 kB of commands');
+  expect(() => readRunbook('r.md', `\`\`\`sh\n${commands}\`\`\``)).toThrow('r.md: more than 150 kB');
+  expect(readRunbook('r.md', `${'word '.repeat(50_000)}\n\n\`\`\`sh\nls\n\`\`\``).script).toContain('ls');
 });
