@@ -2839,6 +2839,12 @@ storage-assumed-to-survive:
         - backups
       reason: rclone copies it to the office
     text: "the drill assumes that backups survives the loss of the machine, because the drill file says: rclone copies it to the office"
+stored-copy-of-running-server:
+  - subject: db
+    params:
+      server: Postgres
+    text: "db: the backup is a copy of the files of a Postgres server that was not shut down, so unless it is an atomic snapshot, a restore works only by luck"
+    advice: Make the job use the database's own backup tool, or shut the server down while it copies the files. If it copies an atomic snapshot, as from ZFS or LVM, accept that
 subnet-outside-pool:
   - params:
       leader: m1

@@ -10,7 +10,8 @@ import { MARIADB, MYSQL } from './mariadb/mariadb.ts';
 import { MINIO } from './minio/minio.ts';
 import { MONGODB } from './mongodb/mongodb.ts';
 import { OPENLDAP } from './openldap/openldap.ts';
-import type { ByTool } from './physical-backup.ts';
+import type { ByTool, CopiedFiles } from './physical-backup.ts';
+import { hasLiveCopy } from './postgres/live-copy.ts';
 import { POSTGRES } from './postgres/postgres.ts';
 import { RABBITMQ } from './rabbitmq/rabbitmq.ts';
 import type { SqlServer } from './sql-server.ts';
@@ -83,6 +84,11 @@ export const PHYSICAL_TOOLS: readonly (ByTool & { readonly of: DatabaseKind })[]
   ({ kind, physical = [] }) =>
     physical.flatMap((one) => ('tool' in one ? { ...one, of: kind as DatabaseKind } : [])),
 );
+
+/** For each database whose files show it: whether a data directory among them was copied while its server ran. */
+export const LIVE_COPY_TESTS: Readonly<Record<string, (files: CopiedFiles) => Promise<boolean>>> = {
+  [POSTGRES.kind]: hasLiveCopy,
+};
 
 /** What a server that answers SQL is taken for if nothing shows which it is. */
 export const USUAL_SQL: SqlKind = POSTGRES.kind;

@@ -18,3 +18,9 @@ export interface ByTool {
   readonly intoField?: string;
   readonly tool: Tool;
 }
+
+/** The files of a backup, by their paths in the directory that is restored. */
+export interface CopiedFiles {
+  readonly paths: ReadonlySet<string>;
+  readonly read: (path: string) => Promise<Buffer>;
+}

@@ -162,6 +162,7 @@ export type CheckKind =
   | 'works-as-before'
   | 'backup-recent'
   | 'dump-renewed'
+  | 'copy-consistent'
   | 'files-arrived'
   | 'dump-loaded'
   | 'dump-without-warning'

@@ -1,18 +1,20 @@
 // The checks that swarm-drill adds to a drill of a user's own backup: each kind meets a backup that was broken for it.
 import { randomBytes } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
-import { mkdir, symlink } from 'node:fs/promises';
+import { cp, mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
+import { postgresImage } from '../../src/lab/image/recipes.ts';
 import type { BackupDrillInput } from '../../src/project/drill-file/definition.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { migratingService } from '../own-backup/support/migrating-service.ts';
 import { COMPOSE, daysAgo, Shop } from '../own-backup/support/shop.ts';
+import { makeBackups } from '../stores/support/production.ts';
 import {
   allFilledWithNulls,
   type ExpectedFinding,
@@ -265,6 +267,13 @@ async function corrupt(): Promise<string> {
     { db: { ...db, user: 'postgres' } },
     { restore: { db: { load: '/statements', with: WITH_DAMAGED_INDEX, stopped: true } }, expect: [ORDERS] },
   );
+}
+
+/** The server starts on these files, and has all its rows. */
+async function live(): Promise<string> {
+  const copies = await makeBackups(postgresImage, 'postgres-copies');
+  await cp(join(copies, 'live.tar'), join(shop.data, 'live/db.tar'));
+  return drillOf('live', { db }, { restore: { db: { files: '/db.tar' } }, expect: [ORDERS] });
 }
 
 /** The job of this backup has not ended: see `grow`. */
@@ -663,6 +672,13 @@ const CONTROLS: readonly Control[] = [
     { code: 'database-without-rows' },
   ],
   [
+    'copy-consistent',
+    'live',
+    'the files were copied while the server ran',
+    'unproven',
+    { code: 'stored-copy-of-running-server' },
+  ],
+  [
     'database-intact',
     'corrupt',
     'a page of an index has only zeros',
@@ -744,6 +760,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
       slow: await inParts(),
       failing: await failingTool(),
       corrupt: await corrupt(),
+      live: await live(),
       growing: await growing(),
       pruned: await pruned(),
       job: await incompleteJob(),

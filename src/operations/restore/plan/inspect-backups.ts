@@ -1,9 +1,8 @@
 // Has each restore tool look at its backup in the backup source, so that the restore can refuse before it sets anything aside.
-import { posix } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import type { StoredBackup } from '../../../databases/tool.ts';
 import { isTyped, type LoadTarget } from '../../../project/drill-file/load-target.ts';
 import { readMounted } from '../../../project/sidecars/mounted-files.ts';
+import { readEntry } from '../../../sources/read-entry.ts';
 import type { StoredItem } from '../../../sources/store.ts';
 import { DrillError, reasonOf } from '../../../support/errors.ts';
 import type { Job } from './job.ts';
@@ -45,10 +44,6 @@ function openBackup(
     path: item.path,
     entries: item.entries,
     readMounted: (path) => stack && readMounted(path, service, stack),
-    async read(path) {
-      const [file] = await item.lookNear([posix.join(posix.basename(item.location?.file.path ?? ''), path)]);
-      if (!file) throw new Error(`${path} is missing`);
-      return buffer(await file.open());
-    },
+    read: (path) => readEntry(item, path),
   };
 }

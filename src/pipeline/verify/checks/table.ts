@@ -6,6 +6,7 @@ import { backupIsRecent } from './backup-age.ts';
 import { hasAllOfBefore, hasAllWithoutLoading } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
 import { databasesHaveRows } from './copied-databases.ts';
+import { copiesAreConsistent } from './copy-consistent.ts';
 import { storesHaveData } from './counted-stores.ts';
 import { databasesAreIntact } from './database-integrity.ts';
 import { dumpsAreRenewed } from './dump-renewed.ts';
@@ -185,6 +186,13 @@ export const CHECKS: readonly CheckRow[] = [
     writes: 'the check records which part was drilled, and `restore` restores all parts',
   },
   { kind: 'whole-in-time', stage: 'data', make: partsCameBack, rule: ['pipeline/verify/checks/parts.ts'] },
+  {
+    kind: 'copy-consistent',
+    stage: 'data',
+    make: copiesAreConsistent,
+    rule: ['pipeline/verify/checks/copy-consistent.ts', 'databases/postgres/live-copy.ts'],
+    except: { job: 'the drill watches what the job does to each database server' },
+  },
   // Before the rows are counted: a count that fails does not name the damaged table.
   {
     kind: 'database-intact',
