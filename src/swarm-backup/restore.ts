@@ -7,8 +7,10 @@ import {
   type Container,
   type Missing,
   type RestoredSwarm,
+  type Sidecars,
   startContainers,
 } from './running/containers.ts';
+import { describeEmptyStarts, findEmptyBinds } from './running/empty-binds.ts';
 import { holdBack } from './running/hold-back.ts';
 import type { VolumesHere } from './running/local-volumes.ts';
 import { isPaused } from './running/paused-nodes.ts';
@@ -48,10 +50,10 @@ interface RestoreRequest extends OpenableFile {
   /** Accept that the engine drops the settings that only the newer engine of the backup knows. */
   readonly allowsOlderEngine?: boolean | undefined;
   /**
-   * Holds back the services that lack their volumes, and waits until the others run. Left out by drills, which first restore nodes and
-   * volumes.
+   * Holds back the backup sidecars and the services that lack their volumes, and waits until the others run. Left out by drills, which
+   * first restore nodes and volumes.
    */
-  readonly awaitsServices?: boolean;
+  readonly awaitsServices?: { readonly findSidecars: (manager: Manager) => Promise<Sidecars> };
   /** Leaves the nodes paused from the first moment of the restored swarm, for a caller that holds services back itself. */
   readonly pausesNodes?: boolean;
 }
@@ -82,7 +84,7 @@ export interface RestoreResult {
  * 1. Undoes an operation that was interrupted, checks every byte of the file, and that this machine may be restored from it.
  * 2. Unpacks the copy next to the swarm directory, stops the engine, exchanges the two, starts the engine.
  * 3. Makes the node a manager again, compares the swarm with the manifest, and starts the containers that ran here and are not tasks.
- * 4. Holds back the services that lack their volumes, and waits for the others.
+ * 4. Holds back the backup sidecars and the services that lack their volumes, and waits for the others.
  * @throws DrillError; the old state is back in its place, unless the code is `not-rolled-back` or the message says that the swarm was restored
  */
 export async function restore(manager: Manager, request: RestoreRequest): Promise<RestoreResult> {
@@ -95,12 +97,18 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
   if (!request.force && restored?.id === manifest.id && isSameManager(probe, manifest)) {
     const since = new Date(restored.at);
     // Nodes that are still paused show that the command was interrupted before the services could start.
-    const isUnfinished = request.awaitsServices === true && probe.members.some(isPaused);
+    const isUnfinished = request.awaitsServices !== undefined && probe.members.some(isPaused);
     const { notes, ...services } = isUnfinished
       ? await startServices(manager, request, { ...here, since }, NONE)
       : {
           notes: [],
-          waiting: request.awaitsServices ? await lookAtServices(manager, { manifest, since }) : [],
+          waiting: request.awaitsServices
+            ? await lookAtServices(manager, {
+                manifest,
+                since,
+                sidecars: await request.awaitsServices.findSidecars(manager),
+              })
+            : [],
           failure: undefined,
         };
     return {
@@ -129,7 +137,7 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
   });
 
   const operation = newOperation(running);
-  const start = { pausesNodes: request.pausesNodes === true || request.awaitsServices === true };
+  const start = { pausesNodes: request.pausesNodes === true || request.awaitsServices !== undefined };
   let result: Omit<RestoreResult, 'waiting' | 'failure'>;
   let back: BroughtBack;
   const since = new Date();
@@ -185,14 +193,13 @@ async function startServices(
 ): Promise<Pick<RestoreResult, 'waiting' | 'failure'> & Pick<BroughtBack, 'notes'>> {
   const done = `the swarm was restored from ${source.name}, but`;
   try {
-    const notes = awaitsServices
-      ? await step('hold back services without data', () => holdBack(manager, restored))
-      : [];
-    const services = awaitsServices ? await awaitServices(manager, restored) : NONE;
+    const services = awaitsServices
+      ? await startAllButHeld(manager, restored, await awaitsServices.findSidecars(manager))
+      : NONE;
     const missing = [...back.missing, ...services.missing];
     const failed = missing.filter(({ first }) => first === undefined);
     return {
-      notes: [...notes, ...services.notes],
+      notes: services.notes,
       waiting: missing.filter(({ first }) => first !== undefined),
       failure: failed.length > 0 ? notBack(`${done} ${manager.name}`, failed) : undefined,
     };
@@ -206,6 +213,20 @@ async function startServices(
       },
     );
   }
+}
+
+async function startAllButHeld(
+  manager: Manager,
+  restored: RestoredSwarm & VolumesHere,
+  sidecars: Sidecars,
+): Promise<BroughtBack> {
+  const empty = await findEmptyBinds(manager);
+  const ofHold = await step('hold back sidecars, and services without data', () =>
+    holdBack(manager, restored, sidecars),
+  );
+  const { notes, missing } = await awaitServices(manager, { ...restored, sidecars });
+  const onEmpty = await describeEmptyStarts(manager, restored.manifest.node.id, empty);
+  return { notes: [...ofHold, ...notes, ...onEmpty], missing };
 }
 
 const notBack = (before: string, missing: readonly Missing[]): DrillError =>

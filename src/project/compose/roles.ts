@@ -4,9 +4,9 @@ import { shortNameOf } from '../../lab/named/name.ts';
 import { isDataDirectory, kindOfImage, kindOfService } from '../../databases/recognise.ts';
 import type { ServiceFacts, StackFacts } from './facts.ts';
 
-const TOOLS = new RegExp(
-  String.raw`\b(${programsOfAll('dumpers', 'copiers')}|restic|borg(?:matic)?|rclone|duplicity|kopia|rdiff-backup)\b`,
-);
+/** The programs that make backups, to be put into a larger pattern. */
+export const BACKUP_TOOLS = `${programsOfAll('dumpers', 'copiers')}|restic|borg(?:matic)?|rclone|duplicity|kopia|rdiff-backup`;
+const TOOLS = new RegExp(String.raw`\b(${BACKUP_TOOLS})\b`);
 const BACKUP_IMAGES =
   /(?:^|[-_])(?:backups?|dump|restic\w*|rest-server|autorestic|backrest|zerobyte|resticker|borg\w*|duplicati|duplicity|kopia)(?:[-_]|$)/;
 const VARIABLES = /^(?:RESTIC_REPOSITORY|BORG_REPO|BACKUP_CRON|BACKUP_CRON_EXPRESSION)/;
@@ -31,7 +31,7 @@ export const backupVariablesOf = ({ environment }: Pick<ServiceFacts, 'environme
   Object.keys(environment).filter((one) => VARIABLES.test(one));
 
 /** Whether nothing but a variable suggests that the service makes backups. */
-export const isSidecarByVariable = (service: ServiceFacts): boolean =>
+const isSidecarByVariable = (service: ServiceFacts): boolean =>
   service.backsUp !== undefined && !backupReason(service.name, { ...service, environment: {} });
 
 /** Whether its image or its command shows that the service makes backups. Its name or a variable is only a guess. */

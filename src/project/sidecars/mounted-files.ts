@@ -1,9 +1,10 @@
 // The command of a service, and the files of this machine that it mounts.
-import { statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { readTextSync } from '../../support/read-text.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { isWithin } from '../mounts/project.ts';
+import type { Entry } from './container.ts';
 
 /** Returns the bind mounts and configs of a service, with their paths on this machine, the innermost first. */
 export const mountedFilesOf = ({ mounts, objectMounts }: ServiceFacts, { configs }: StackFacts) =>
@@ -19,6 +20,16 @@ export const mountedFilesOf = ({ mounts, objectMounts }: ServiceFacts, { configs
 export function readIfText(file: string | undefined): string | undefined {
   try {
     return file !== undefined && statSync(file).isFile() ? readTextSync(file) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns what this machine has at a path of the host. It does not look into volumes. */
+export function readLocal(path: string): Entry {
+  if (!path.startsWith('/')) return undefined;
+  try {
+    return readIfText(path) ?? readdirSync(path);
   } catch {
     return undefined;
   }

@@ -11,6 +11,7 @@ import type { Seconds } from '../../support/clock.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import type { Scope } from '../../support/scope.ts';
 import { containerDataRoot } from './container-data-root.ts';
+import { readPathInContainer } from './host-path.ts';
 import { ANSWER_LIMIT, ENGINE_LIMIT, type Manager, waitUntilAnswering } from './manager.ts';
 import { GREETING_LIMIT } from '../../lab/swarm/peers.ts';
 
@@ -49,6 +50,7 @@ export function containerManager(
         ])
         .filter(Boolean);
     },
+    readPath: (path) => readPathInContainer(outer, id, path),
     dial: (address, port) =>
       dialThrough(outer, id, ['nc', '-w', String(GREETING_LIMIT), address, String(port)]),
     stop: () => containers.stop(id, { grace: limit }).catch(unlessNotModified),

@@ -11,6 +11,7 @@ import { DrillError, usage } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { SWARM } from '../file/node-key.ts';
 import { hostNetwork } from './host-network.ts';
+import { readLocalPath } from './host-path.ts';
 import { localDataRoot } from './local-data-root.ts';
 import { waitUntilAnswering, ANSWER_LIMIT, ENGINE_LIMIT, type Manager, STOP_ENGINE } from './manager.ts';
 import { findEngineUnit, findOpenFileHolders } from './open-files.ts';
@@ -64,6 +65,7 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
           .map((card) => card?.address ?? ''),
       ].filter(Boolean),
     network: hostNetwork,
+    readPath: readLocalPath,
     async dial(address, port) {
       const socket = connectTo(port, address);
       socket.setTimeout(GREETING_LIMIT * 1000, () =>

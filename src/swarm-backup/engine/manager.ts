@@ -7,6 +7,7 @@ import { type Seconds, seconds } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { withSignal } from '../../support/trace.ts';
 import type { SwarmFile } from '../file/entries.ts';
+import type { HostPath } from './host-path.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 
 /** What a backup sees of a manager: nothing here stops its engine or writes to its disk. */
@@ -28,6 +29,8 @@ export interface Manager extends RunningManager {
   readonly root: DataRoot;
   /** Undefined where its addresses are not its own to change, as in a container. */
   readonly network?: HostNetwork;
+  /** Reads a path of the machine while its engine runs. */
+  readPath(path: string): Promise<HostPath>;
   /** Connects from this machine to a port of another one. @throws when nothing accepts the connection */
   dial(address: string, port: number): Promise<Duplex>;
   /** Shuts the engine down, and returns when nothing of it runs. Harmless when it is stopped. */

@@ -14,7 +14,11 @@ export interface RestoredSwarm {
   readonly manifest: Manifest;
   /** When it was restored: what its tasks failed with before does not count. */
   readonly since: Date;
+  readonly sidecars?: Sidecars;
 }
+
+/** The services that may make backups: by name, what shows it. */
+export type Sidecars = ReadonlyMap<string, string>;
 
 export interface Container {
   readonly id: string;

@@ -1,4 +1,4 @@
-// Holds back the services of a restored swarm that would start on new, empty volumes, and says how to start them.
+// Holds back the backup sidecars of a restored swarm, and the services that would start on new, empty volumes, and says how to start them.
 import type { Member, ServiceInspection, ServiceSpec } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { editMember } from '../../lab/swarm/membership.ts';
@@ -9,7 +9,7 @@ import { newestPerSlot, readProgress, type ServiceProgress } from '../../lab/swa
 import { waitUntil } from '../../support/poll.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import type { Manager } from '../engine/manager.ts';
-import type { Missing } from './containers.ts';
+import type { Missing, Sidecars } from './containers.ts';
 import { isPerSlot, localVolumesOf, lookAtVolume, volumeName, type VolumesHere } from './local-volumes.ts';
 import { isPaused, resumeNodes } from './paused-nodes.ts';
 
@@ -22,17 +22,21 @@ interface DataPlacement {
 }
 
 /**
- * Holds back each service that has lost a local volume, here or with another node, and then resumes the paused nodes. Such a service
- * may still run on the nodes that have its data, so the tasks of a surviving node go on.
+ * Holds back each sidecar, and each service that has lost a local volume, here or with another node, and then resumes the paused nodes.
+ * A service may still run on the nodes that have its data, so the tasks of a surviving node go on. A sidecar runs nowhere: on any node,
+ * it could dump a database that is empty.
  * @returns what a person should know, one sentence each
  */
-export async function holdBack(manager: Manager, here: VolumesHere): Promise<string[]> {
+export async function holdBack(manager: Manager, here: VolumesHere, sidecars: Sidecars): Promise<string[]> {
   const { engine } = manager;
   const self = here.manifest.node.id;
   const [all, members] = await Promise.all([readProgress(engine), engine.nodes.list()]);
-  const found = await Promise.all(all.map((one) => locateData(manager, one, members, here)));
+  const others = all.filter(({ service }) => !sidecars.has(service.Spec.Name));
+  const found = await Promise.all(others.map((one) => locateData(manager, one, members, here)));
   const undecided = new Set(found.filter((one) => one !== undefined));
   const notes: string[] = [];
+  for (const { service } of all.filter((one) => !others.includes(one)))
+    notes.push(...(await hold(engine, { service, homes: [] }, members, self)));
   const decide = async () => {
     const now = await engine.nodes.list();
     const awaited = new Set<string>();
@@ -92,7 +96,7 @@ const OWN_LIMIT = 'swarm-drill.replicas-max-per-node';
 
 async function hold(
   engine: Engine,
-  { service, homes }: DataPlacement,
+  { service, homes }: Omit<DataPlacement, 'isMissingHere'>,
   members: readonly Member[],
   self: string,
 ): Promise<string[]> {
@@ -134,7 +138,11 @@ function withOnePerNode(spec: ServiceSpec): ServiceSpec {
 }
 
 /** Returns how to start a service that is held back; undefined for any other. */
-export function whyHeld(service: ServiceInspection, members: readonly Member[]): Missing | undefined {
+export function whyHeld(
+  service: ServiceInspection,
+  members: readonly Member[],
+  sidecars?: Sidecars,
+): Missing | undefined {
   const { Name, Labels, TaskTemplate } = service.Spec;
   if (!TaskTemplate.Placement?.Constraints?.includes(startConstraint(Name))) return undefined;
   const homes = members.filter(({ Spec }) => Spec.Labels?.[startLabel(Name)] === 'yes');
@@ -142,10 +150,20 @@ export function whyHeld(service: ServiceInspection, members: readonly Member[]):
   const limit = Labels?.[OWN_LIMIT];
   const volumes = localVolumesOf(service).join(', ');
   const where = homes.length === 0 ? '' : ` on all nodes but ${names.join(', ')}`;
+  const sign = sidecars?.get(Name);
+  const advice =
+    sign === undefined
+      ? {
+          reason: `service ${Name} is held back${where}${volumes && `, so that it does not start without its data (${volumes})`}`,
+          first: 'restore the data, then start the service',
+        }
+      : {
+          reason: `service ${Name} is held back${where}, because it may make backups (${sign})`,
+          first: 'start it once you trust the data, since a backup of missing data can replace a good one',
+        };
   return {
     id: service.ID,
-    reason: `service ${Name} is held back${where}${volumes && `, so that it does not start without its data (${volumes})`}`,
-    first: 'restore the data, then start the service',
+    ...advice,
     commands: [
       commandLine([
         ...['docker', 'service', 'update', '--detach', '--constraint-rm', startConstraint(Name)],

@@ -109,7 +109,7 @@ async function listMissing(
     const isFinal = isPermanent(Spec.Name, reason);
     // A program that does not find what it needs after the restart runs for a moment, too.
     const runs = steadyTasks(one, isThere).filter(hasLasted).length >= one.wanted;
-    const held = whyHeld(one.service, members);
+    const held = whyHeld(one.service, members, restored.sidecars);
     if (held) {
       const released = { ...one, due: [], service: { ...one.service, Spec: withHold(Spec, false) } };
       return [await whyNoNode(released), held];
@@ -131,7 +131,11 @@ async function listMissing(
     ];
   });
   const missing = await Promise.all(found);
-  return services.flatMap(({ service }, index) =>
-    (missing[index] ?? []).flatMap((one) => (one ? afterRollback(one, service) : [])),
-  );
+  const isSidecar = ({ service }: ServiceProgress): number =>
+    Number(restored.sidecars?.has(service.Spec.Name) === true);
+  // People follow the advice from the top, and backups must resume last.
+  return services
+    .map((one, index) => ({ ...one, missing: missing[index] ?? [] }))
+    .toSorted((a, b) => isSidecar(a) - isSidecar(b))
+    .flatMap(({ service, missing }) => missing.flatMap((one) => (one ? afterRollback(one, service) : [])));
 }

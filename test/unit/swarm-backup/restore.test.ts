@@ -49,6 +49,7 @@ async function restoreOf(files: readonly string[]): Promise<{ error: unknown; as
     limit: seconds(1),
     startCommand: 'systemctl start docker',
     addresses: () => refuse('addresses'),
+    readPath: () => refuse('readPath'),
     dial: () => refuse('dial'),
     stop: () => refuse('stop'),
     start: () => refuse('start'),

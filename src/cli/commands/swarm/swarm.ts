@@ -123,6 +123,7 @@ const restoreCommand = new Command('restore')
       const { requireReadableFile } = await import('../../../swarm-backup/file/paths.ts');
       const { fileSource } = await import('../../../swarm-backup/file/target.ts');
       const { restore } = await import('../../../swarm-backup/restore.ts');
+      const { findSidecarsOfSwarm } = await import('../../../project/sidecars/of-swarm.ts');
       const { unlockKeyKeeper } = await import('./new-unlock-key.ts');
       const openWith = await readOpeningKey(options);
       const unlockKey =
@@ -140,7 +141,7 @@ const restoreCommand = new Command('restore')
           allowsOlderEngine: options.allowOlderEngine,
           unlockKey,
           keepUnlockKey,
-          awaitsServices: true,
+          awaitsServices: { findSidecars: findSidecarsOfSwarm },
         });
       });
     }),

@@ -3,6 +3,7 @@ import { dirname, isAbsolute, relative } from 'node:path';
 import { holdInComposeFile } from '../../../lab/swarm/service/hold.ts';
 import { DRILL_VARIABLE } from '../../../model/failure.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
+import { findNetworkUsers, findSidecarsOfStacks } from '../../../project/sidecars/of-stacks.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { PROJECT } from '../../../support/project.ts';
 
@@ -28,8 +29,10 @@ export function startLine(stack: StackFacts, held: readonly string[] = []): stri
 
 /** A restore starts only the containers that it has stopped. This starts the others, except the backup sidecars. */
 export function resumeLines(stack: StackFacts): string[] {
-  const names = stack.services.flatMap(({ name, backsUp, schedules }) =>
-    (backsUp ?? schedules) ? [] : name,
+  const sidecars = findSidecarsOfStacks([stack]);
+  const users = findNetworkUsers(stack, sidecars);
+  const names = stack.services.flatMap((one) =>
+    sidecars.has(one.fullName) || users.has(one) ? [] : one.name,
   );
   return stack.project && names.length > 0
     ? [composeUp(stack, ['--no-recreate', '--no-deps', ...names])]

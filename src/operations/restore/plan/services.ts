@@ -6,28 +6,28 @@ import { fieldsOf, textOf } from '../../../project/compose/raw.ts';
 import { externalNetworksOf, listExternalValues } from '../../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf } from '../../../pipeline/deploy/session.ts';
+import { loadingServers } from '../../../project/drill-file/early-services.ts';
 import { copiesOf } from '../../../project/drill-file/targets.ts';
 import { isPerTask } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
+import { isInNetworkOf } from '../../../project/sidecars/of-stacks.ts';
 import { allServices, holdingSidecars, type Job } from './job.ts';
 import type { Place } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
+import { describeSourceWriters } from './source-writers.ts';
 import { judgeVariables } from './variables.ts';
 import { powersOf } from '../../../project/compose/powers.ts';
 
 /** The subject of the row that names the sidecars which a drill starts, and a restore does not. */
 export const SIDECARS = 'may make backups, and will wait for you';
 
-/** Returns the services that the restore starts. One that should wait is among them if another can't run without its network. */
+/** Returns the services that the restore starts. One in `leave-out` is among them if another needs its network. The users of a sidecar's network wait with it. */
 export function startedServices(job: Job): ServiceFacts[] {
   const started = servicesOf(holdingSidecars(job));
   return allServices(job).filter(
     (service) => started.includes(service) || started.some((other) => isInNetworkOf(other, service)),
   );
 }
-
-const isInNetworkOf = ({ inProject }: ServiceFacts, owner: ServiceFacts): boolean =>
-  inProject?.networkMode === `service:${owner.name}` && inProject.project === owner.inProject?.project;
 
 export const waitingServices = (job: Job): ServiceFacts[] =>
   allServices(job).filter((one) => !startedServices(job).includes(one));
@@ -61,6 +61,8 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       SIDECARS,
       sidecars.map((one) => `${nameOf(one, stacks)} (${job.sidecars.get(one.fullName)})`).join(', '),
     ),
+    describeSourceWriters(job, startedServices(job)),
+    ...findWaitingServers(job),
     ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
     ...stacks.flatMap((stack) =>
       stack.services.map((one) => note(nameOf(one, stacks), describePowers(one, stack).join('; '))),
@@ -75,6 +77,18 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
 }
+
+/** A server that loads a backup waits only if it shares the network of a sidecar. */
+const findWaitingServers = ({ targets, sidecars, stacks }: Job): Row[] =>
+  [...new Set(loadingServers(targets))]
+    .filter(({ fullName }) => sidecars.has(fullName))
+    .map((server) =>
+      stop(
+        nameOf(server, stacks),
+        `${sidecars.get(server.fullName)}, so it cannot load its backup without starting a backup job`,
+        `In the compose file, remove \`network_mode\` from ${server.name}, and let the sidecar use \`network_mode: service:${server.name}\` instead.`,
+      ),
+    );
 
 const describePowers = (service: ServiceFacts, { project }: StackFacts): string[] => [
   ...powersOf(service, fieldsOf(fieldsOf(project?.config.services)[service.name])),
