@@ -2,7 +2,7 @@
 import type { Database } from './database.ts';
 import type { Described } from './described.ts';
 import type { FindBackups } from './find-backups.ts';
-import type { Tool, ToolLine } from './tool.ts';
+import type { Restoring, Tool, ToolLine } from './tool.ts';
 
 export interface DataStore extends Database {
   readonly findBackups: FindBackups;
@@ -16,6 +16,10 @@ export interface DataStore extends Database {
   readonly stopsInProcess?: true;
   /** Returns what restores them; undefined unless that was tried with such a server. */
   tool?(service: Described): Tool | undefined;
+  /** Set if a backup for `tool` may have only some of the server's databases or buckets. Returns their names. */
+  databasesIn?(backup: Pick<Restoring, 'path' | 'into' | 'entries' | 'start'>): Promise<string[]>;
+  /** Returns the database of a part that `count` names. Default: each part is one. */
+  databaseOfPart?(part: string): string;
   /** Returns what its manual says, where nothing was tried. @param backup its path in the store, if it is known */
   manual?(service: Described, backup: string | undefined): ToolLine | undefined;
   /** Whether the server that runs is the one that stays: some images set up their data with another. Default: each is. */

@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import type { ServiceRef } from '../lab/containers/task.ts';
 import type { Volume } from '../lab/containers/volume.ts';
 import type { Alone } from './alone.ts';
+import type { Archiving } from './archiving.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
@@ -41,6 +42,8 @@ export interface Database {
   readonly alone?: Alone;
   /** Backups that have the files of its server. */
   readonly physical?: readonly PhysicalBackup[];
+  /** Set if its server can send its log to a backup repository by itself. */
+  readonly archiving?: Archiving;
   /** Set if it answers SQL. It then loads its dumps while it runs. */
   readonly sql?: SqlServer;
   /** Has its own client count what came back. Those that answer SQL are counted by `countDatabase`. */

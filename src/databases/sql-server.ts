@@ -35,6 +35,8 @@ export interface SqlServer {
   readonly countLine: { readonly sql: string; readonly client: (setting: SettingInShell) => string };
   /** A file by which its data folder is known, relative to that folder. */
   readonly inDataFolder: string;
+  /** Lists the databases of a server that does not run: `script` runs in its data folder, and `read` parses what it prints. */
+  readonly listAtRest: { readonly script: string; readonly read: (printed: string) => string[] };
   /** The files that its backup protocol adds to a copy of that folder, before and after the server has started on it. */
   readonly backupLabels?: readonly string[];
 

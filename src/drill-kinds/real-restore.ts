@@ -17,6 +17,8 @@ export { findPassedLimit } from '../pipeline/verify/checks/backup-age.ts';
 export { underTargetNames } from '../pipeline/verify/trends/other-checkout.ts';
 
 // 3. Find the data that the drill would not restore.
+export { openStoredDump } from '../pipeline/restore/load-dumps.ts';
+export { readBeginning } from '../pipeline/restore/load/hand-over.ts';
 export { describeEntry, type MissingEntry, nameInDrill } from '../pipeline/locate/origins/missing-entries.ts';
 export { sortPlaces } from '../pipeline/locate/origins/sort.ts';
 export {
@@ -32,6 +34,7 @@ export { found as foundGap, WHY_GAP } from '../pipeline/verify/checks/wording/ga
 
 // 4. Restore the data.
 export { putFiles } from '../pipeline/restore/bring-files.ts';
+export { runBeforeStart } from '../pipeline/restore/load/before-start.ts';
 export { type Arrived, compareArrived } from '../pipeline/restore/files.ts';
 export { restoreData } from '../pipeline/restore/restore-stacks.ts';
 export type { RestoredData } from '../pipeline/restore/restored-data.ts';

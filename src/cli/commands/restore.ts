@@ -11,6 +11,7 @@ Examples:
   swarm-drill restore shop --dry-run               show the plan, and change nothing
   swarm-drill restore shop                         restore on this machine
   swarm-drill restore shop --engine ssh://me@new   restore on another one
+  swarm-drill restore shop --trial                 try it on a spare machine, while production goes on
   swarm-drill restore shop --only db --set-aside   restore the database, and leave the other data alone
   swarm-drill restore --all                        restore every project, in dependency order
 
@@ -39,6 +40,20 @@ export const restoreSubcommand = new Command('restore')
   .option('--dry-run', 'show the plan and exit')
   .option('--yes', 'do not ask for confirmation')
   .option('--set-aside', 'stop the running services, move existing data aside, and write a rollback script')
+  .option(
+    '--set-aside-other-databases',
+    'with --set-aside: go on although a server has databases that the backup lacks',
+  )
+  .addOption(
+    new Option(
+      '--trial',
+      'production goes on elsewhere: the restored servers do not archive into its repository',
+    ).conflicts('replaceProduction'),
+  )
+  .option(
+    '--replace-production',
+    'this machine takes the place of production: the restored servers archive at once',
+  )
   .option('--print-env', "only print the drill's `env` variables as shell exports, including passwords")
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(offlineOption())

@@ -1,8 +1,26 @@
-// The question before a real restore.
+// The questions before a real restore.
+import type { Purpose } from '../../operations/restore/machine/record.ts';
+import { STATE_PURPOSE } from '../../operations/restore/plan/archiving.ts';
 import type { Plan } from '../../operations/restore/plan/plan.ts';
 import { usage } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
-import { askForYes } from '../../terminal/confirm.ts';
+import { askForWord, askForYes } from '../../terminal/confirm.ts';
+
+/** There is no default: either mistake harms the backups. @throws DrillError `usage` unless somebody at a terminal answers */
+export async function requirePurpose(
+  servers: readonly string[],
+  { mayAsk }: { readonly mayAsk: boolean },
+): Promise<Purpose> {
+  const question =
+    'Does this machine replace production, or is this a trial beside it? Type replace or trial: ';
+  const answer = mayAsk && process.stdin.isTTY ? await askForWord(question, currentSignal()) : undefined;
+  if (answer === 'trial') return 'trial';
+  if (answer === 'replace') return 'replacement';
+  throw usage(
+    `restore refused: ${servers.join(', ')} would archive into production's repository, and nobody has said whether this machine replaces production`,
+    `Nothing was changed. ${STATE_PURPOSE}`,
+  );
+}
 
 /** @throws DrillError `usage` unless somebody at a terminal types yes */
 export async function requireYes(plans: readonly Plan[]): Promise<void> {

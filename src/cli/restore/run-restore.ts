@@ -25,7 +25,7 @@ import {
 } from '../../terminal/restore-view.ts';
 import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
 import { type ManagerOptions, withManager } from '../commands/swarm/swarm-manager.ts';
-import { requireYes } from './ask.ts';
+import { requirePurpose, requireYes } from './ask.ts';
 import { toShellExports } from '../../pipeline/backup/methods/stack/git-stack/values.ts';
 import { askForBackup } from '../../sources/asked.ts';
 
@@ -35,6 +35,9 @@ export interface RestoreOptions extends Omit<ManagerOptions, 'node'>, Selection 
   readonly dryRun?: true;
   readonly yes?: true;
   readonly setAside?: true;
+  readonly setAsideOtherDatabases?: true;
+  readonly trial?: true;
+  readonly replaceProduction?: true;
   readonly reports: string;
   readonly addressIsFree?: true;
   readonly allowOlderEngine?: true;
@@ -79,6 +82,8 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
     at,
     reports,
     setsAside: setAside,
+    setsAsideOthers: options.setAsideOtherDatabases === true,
+    purpose: options.trial ? 'trial' : options.replaceProduction && 'replacement',
     isDryRun: dryRun === true,
     withManager: managerOf(options),
     follow: (name, work) =>
@@ -91,6 +96,7 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
       if (EXITS[finished.result] !== 0) process.exitCode = EXITS[finished.result];
     },
     onRollback: (script) => console.log(`rollback script: ${script}`),
+    askPurpose: (servers) => withSignal(stopped.signal, () => requirePurpose(servers, { mayAsk: !yes })),
     async ask(plans) {
       if (plans.length > 1) console.log(`Order: ${plans.map(({ job }) => job.name).join(', ')}`);
       if (dryRun)

@@ -13,13 +13,16 @@ const ASK = `path=\${GIVEN:-\${PGDATA:-$USUAL}}
 if [ "$(id -u)" = 0 ]; then owner=$(id -u "$ACCOUNT"):$(id -g "$ACCOUNT"); else owner=$(id -u):$(id -g); fi
 printf '%s\\n' "$owner" "$path"`;
 
+/** Returns the directory that the command of the service names; empty if it names none. */
+export const givenDataDirectory = ({ run }: Pick<Restoring['service'], 'run'>): string =>
+  /(?:--datadir[= ]|\s-D ?)(\/\S*)/.exec(` ${run}`)?.[1] ?? '';
+
 /** @param usual folder and user of the official image @throws DrillError `usage` if the service mounts nothing there */
 export async function findServerFolder(
   { service, run }: Restoring,
   usual: { readonly path: string; readonly user: string },
 ): Promise<ServerFolder> {
-  const [, given = ''] = /(?:--datadir[= ]|\s-D ?)(\/\S*)/.exec(` ${service.run}`) ?? [];
-  const env = { GIVEN: given, USUAL: usual.path, ACCOUNT: usual.user };
+  const env = { GIVEN: givenDataDirectory(service), USUAL: usual.path, ACCOUNT: usual.user };
   const [owner = '', path = ''] = (await run({ program: 'id', command: ASK, isOwn: true, env })).split('\n');
   const isKept = service.mounts.some(
     ({ kind, target }) =>

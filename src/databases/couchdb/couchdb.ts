@@ -83,6 +83,7 @@ export const COUCHDB: DataStore = {
   writtenBy: 'couchbackup, or _all_docs?include_docs=true',
   mayBeCopied: true,
   tool: () => BULK_DOCS,
+  databasesIn: async ({ path, into }) => [into ?? databaseOf(path)],
   notReady: /returned error: 503|Empty reply|Connection reset/,
   async login(container) {
     const [user, password] = [

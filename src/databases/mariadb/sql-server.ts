@@ -45,6 +45,18 @@ export const MARIADB_SERVER: SqlServer = {
   howToLetIn: HOW_TO_LET_IN,
   whileRunning: { file: 'ibtmp1', name: 'MariaDB or MySQL', methods: '`mariadbDump`' },
   inDataFolder: 'ibdata1',
+  listAtRest: {
+    script: String.raw`find . -mindepth 2 -maxdepth 2 \( -name '*.ibd' -o -name '*.frm' -o -name '*.sdi' \) -printf '%h\n' | sort -u`,
+    read: (printed) =>
+      [...printed.matchAll(/^\.\/(.+)$/gm)]
+        // The server writes most special characters of a name as their code.
+        .map(([, name = '']) =>
+          name.replaceAll(/@([\da-f]{4})/g, (_, code: string) =>
+            String.fromCodePoint(Number.parseInt(code, 16)),
+          ),
+        )
+        .filter((name) => !SYSTEM_DATABASES.includes(name)),
+  },
   countLine: {
     // Root runs what this writes, so the name of a table has to stay a name.
     sql:

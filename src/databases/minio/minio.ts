@@ -109,5 +109,12 @@ export const MINIO: DataStore = {
     MINIO_PORT:
       /--address[= ]+\S*:(\d+)/.exec(run)?.[1] ?? environment['MINIO_ADDRESS']?.split(':').at(-1) ?? '9000',
   }),
+  async databasesIn({ path, into, entries }) {
+    if (into !== undefined) return [into];
+    return [
+      posix.basename(path),
+      ...new Set(Iterator.from(entries).map((one) => one.path.split('/')[0] ?? '')),
+    ];
+  },
   count: { command: COUNT, kind: 'tables', part: 'bucket', unit: 'objects' },
 };

@@ -94,6 +94,8 @@ set -- "$@" --dir "$folder"`;
 /** An archive begins with the list of its collections, in BSON. The oplog is in no database. */
 const OPLOG = '\x02db\0\x01\0\0\0\0\x02collection\0\x06\0\0\0oplog\0';
 
+const DATABASE_FIELD = /\x02db\0.{4}([^\0]+)\0/gs;
+
 const MONGORESTORE: Tool = {
   name: 'mongorestore',
   needs: 'running',
@@ -166,6 +168,16 @@ export const MONGODB = {
     inDirectory: [/^(?:[^/]+\/)?prelude\.json(?:\.gz)?$/, /^(?:[^/]+\/)?[^/]+\.metadata\.json(?:\.gz)?$/],
   },
   tool: () => MONGORESTORE,
+  async databasesIn({ path, into, entries, start }) {
+    const archive = await start();
+    if (archive)
+      return [...archive.toString('latin1').matchAll(DATABASE_FIELD)].map(([, name = '']) =>
+        Buffer.from(name, 'latin1').toString(),
+      );
+    const directories = Iterator.from(entries).map((one) => posix.basename(posix.dirname(one.path)));
+    return [...new Set(directories)].map((name) => (name === '.' ? (into ?? posix.basename(path)) : name));
+  },
+  databaseOfPart: (collection) => collection.split('.')[0] ?? '',
   isSetUp: listensToOthers,
   notReady:
     /NotPrimaryOrSecondary|NotWritablePrimary|not primary|not master|InterruptedDueToReplStateChange|ShutdownInProgress|ECONNREFUSED/,

@@ -2,6 +2,7 @@
 import type { Database } from '../database.ts';
 import { databaseField, dumpsField, textField } from '../dumps.ts';
 import { POSTGRES_ALONE } from './alone.ts';
+import { POSTGRES_ARCHIVING } from './archiving.ts';
 import { versionIn } from './load/archive.ts';
 import { POSTGRES_BACKUPS } from './physical/backups.ts';
 import { POSTGRES_SERVER } from './sql-server.ts';
@@ -43,5 +44,6 @@ export const POSTGRES = {
   },
   alone: POSTGRES_ALONE,
   physical: POSTGRES_BACKUPS,
+  archiving: POSTGRES_ARCHIVING,
   sql: POSTGRES_SERVER,
 } as const satisfies Database;

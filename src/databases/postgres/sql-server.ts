@@ -9,6 +9,7 @@ import { countedName, countPostgres } from './counted.ts';
 import { openPostgresData } from './data-source.ts';
 import { checkPostgres } from './integrity/check-integrity.ts';
 import type { DumpFiles } from '../common/dump-files.ts';
+import { LIST_AT_REST } from './list-at-rest.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
 import { connectPg } from './pg-client.ts';
@@ -54,6 +55,7 @@ export const POSTGRES_SERVER: SqlServer = {
     methods: '`postgresBaseBackup` or `postgresDump`',
   },
   inDataFolder: 'global/pg_control',
+  listAtRest: LIST_AT_REST,
   backupLabels: ['backup_label', 'backup_label.old'],
   countLine: { sql: COUNT_POSTGRES, client: countingClient },
 

@@ -19,6 +19,7 @@ import { releaseClaims } from './aside/move-data.ts';
 import { createVolume } from './change/create-places.ts';
 import { dropCopies, fill } from './change/fill.ts';
 import { putBackFiles } from './change/project-files.ts';
+import { guardArchiving } from './deploy/guard-archiving.ts';
 import { bringImages } from './deploy/images.ts';
 import { createNetworks } from './deploy/networks.ts';
 import { realProjects } from './deploy/projects.ts';
@@ -28,8 +29,10 @@ import { Helper } from './machine/helper.ts';
 import { markFinished } from './machine/progress.ts';
 import { RealSwarm } from './machine/real-swarm.ts';
 import { newRecord } from './machine/record.ts';
+import { listArchivingNow } from './outcome/archiving.ts';
 import { listLeftToDo } from './outcome/left-to-do.ts';
 import { isFinished, judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
+import { purposeOf } from './plan/archiving.ts';
 import { holdingSidecars } from './plan/job.ts';
 import { judgePlaces } from './plan/obstacles-targets.ts';
 import { judgeUse } from './plan/obstacles-containers.ts';
@@ -172,6 +175,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   });
   await deployment.settle();
   const verdict = judgeChecks(whole, checks);
+  const archiving = await listArchivingNow(plan.job, swarm);
   return {
     plan: whole,
     ...verdict,
@@ -183,7 +187,11 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
         .flat()
         .map((source) => `${source} is still incomplete after an earlier attempt: restore it, too`),
     ],
-    leftToDo: await listLeftToDo(whole, verdict.result, { ran: helpers.flatMap(ranBefore), missingImages }),
+    leftToDo: await listLeftToDo(whole, verdict.result, {
+      ran: helpers.flatMap(ranBefore),
+      missingImages,
+      archiving,
+    }),
   };
 }
 
@@ -234,7 +242,7 @@ async function lookAgain(plan: Plan): Promise<Plan> {
     ...survey.machines.flatMap((seen) => judgePlaces(job, seen)),
   ];
   requireNoStop(rows, 'No data was changed.');
-  return { ...plan, survey };
+  return { ...plan, job: { ...job, purpose: purposeOf(plan) }, survey };
 }
 
 /** @param plan `whole`, narrowed to what `--only` selects */
@@ -250,8 +258,10 @@ function openSession(
     leftOut: holdingSidecars(job).leftOut,
     nodes: { ...job.nodes, homes: homesOf(placement) },
   };
-  const deployment = DEPLOYMENTS[orchestratorOf(job).unit](plan, asInDrill);
-  return { session: { ...asInDrill, deployment, composeUp: deployment.composeUp }, deployment };
+  const unguarded = DEPLOYMENTS[orchestratorOf(job).unit](plan, asInDrill);
+  const session = { ...asInDrill, composeUp: unguarded.composeUp };
+  const deployment = guardArchiving(plan, unguarded, session);
+  return { session: { ...session, deployment }, deployment };
 }
 
 /** Never fails: the engine may be what has stopped the restore, and the next one removes what is left. */
@@ -262,7 +272,8 @@ async function conclude(helpers: readonly Helper[], outcome: Outcome): Promise<v
       helper.machine.images.areNeeded = !isDone;
       if (!isDone) return;
       await releaseClaims(helper);
-      await helper.write({ ...newRecord(), stage: 'done', filled: helper.record.filled });
+      const { filled, purpose } = helper.record;
+      await helper.write({ ...newRecord(), stage: 'done', filled, purpose });
       if (!outcome.plan.job.only)
         await markFinished(helper, outcome.result === 'restored' ? 'restored' : 'unproven');
     }),

@@ -9,6 +9,8 @@ import { findDeployOptions } from './deploy/users-docker.ts';
 import { type Machine, openMachine } from './machine/machine.ts';
 import { requireAlone } from './machine/helper.ts';
 import { type Finished, markPending, readFinished } from './machine/progress.ts';
+import type { Purpose } from './machine/record.ts';
+import { purposeOf } from './plan/archiving.ts';
 import { isStillRestored } from './plan/finished.ts';
 import { findProviders, inDependencyOrder } from './plan/projects.ts';
 import { isFinished, type Outcome, stoppedBy } from './outcome/outcome.ts';
@@ -30,6 +32,8 @@ export interface RestoreRequest extends JobOptions {
   /** Runs work whose steps belong to this drill. */
   readonly follow: <T>(name: string, work: () => Promise<T>) => Promise<T>;
   readonly show: (plan: Plan) => void;
+  /** Is called before `ask`, if these servers would archive, and nobody has said what the restore is for. */
+  readonly askPurpose: (servers: readonly string[]) => Promise<Purpose>;
   /** Returns false if only the plans are wanted. */
   readonly ask: (plans: readonly Plan[]) => Promise<boolean>;
   readonly onRollback: (script: string) => void;
@@ -98,6 +102,9 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
   const plans = projects.map(({ plan }) => plan);
   requireNoStop([...projects.flatMap(rowsOf), ...judgeOverlaps(plans)], 'Nothing was changed.');
   const [next] = projects;
+  const undecided = plans.flatMap((plan) => (purposeOf(plan) ? [] : plan.archiving.map(({ name }) => name)));
+  const purpose =
+    undecided.length > 0 && !request.isDryRun ? await request.askPurpose(undecided) : request.purpose;
   if (!next || !(await request.ask(plans))) return;
 
   if (isSeveral)
@@ -109,7 +116,7 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
       ),
     );
   for (const [index, project] of projects.entries()) {
-    const job = { ...project.job, finishedBefore: [...finishedBefore] };
+    const job = { ...project.job, purpose, finishedBefore: [...finishedBefore] };
     const later = projects.slice(index + 1).map((one) => one.job.name);
     await using ended = await follow(job.name, () =>
       restoreProject(request, { ...project, job, plan: { ...project.plan, job } }, { isFirst: index === 0 }),

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { SUPERVISE } from '../../../src/operations/manifest/databases/data-store.ts';
+import { SUPERVISE } from '../../../src/databases/count-live-store.ts';
 import { needs } from '../../support/needs.ts';
 
 describe.for([[['sh']], [['bash']], [['busybox', 'sh']]] as const)('%s', ([[shell, ...first]]) => {

@@ -1,5 +1,7 @@
 // Recognises the database servers among production's containers, and counts their contents.
-import { findTask, type ServiceRef } from '../../../lab/containers/task.ts';
+import { asService } from '../../../lab/containers/as-service.ts';
+import { findTask } from '../../../lab/containers/task.ts';
+import { countDataStore } from '../../../databases/count-live-store.ts';
 import { type LiveServer, STATEMENT_TIMEOUT } from '../../../databases/common/live-count.ts';
 import type { Database } from '../../../databases/database.ts';
 import {
@@ -13,10 +15,8 @@ import type { Engine } from '../../../lab/engine/engine.ts';
 import { orAborted } from '../../../support/abort.ts';
 import { monotonic, utcNow } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
-import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import type { ServerRecord } from '../../../pipeline/verify/production/manifest/format.ts';
 import type { Budget, LiveContainer } from '../live.ts';
-import { countDataStore } from './data-store.ts';
 
 /** More could exceed the limit for one line of a manifest. */
 const MOST_DEFINITIONS = 50_000;
@@ -91,7 +91,7 @@ async function countServer(
   budget: Budget,
 ): Promise<LiveServer | undefined> {
   if (!isRunning(container)) return { databases: [], unknown: 'its container is not running' };
-  const service = asService(engine, container);
+  const service = asService(engine, container.service, container.inspection.Id);
   const deadline = monotonic() + budget.counting;
   // A server that hangs must not use up the time of the others.
   const hung = new AbortController();
@@ -114,10 +114,4 @@ async function countServer(
   } finally {
     clearTimeout(timer);
   }
-}
-
-/** Adapts a container to the sign-in code of drills. `exec` would kill processes on the host, so it does nothing in production. */
-function asService(engine: Engine, { service, inspection }: LiveContainer): ServiceRef {
-  const node = { name: 'production', engine, exec: async () => '' };
-  return { service, swarm: { taskContainer: async () => ({ node, id: inspection.Id }) } as unknown as Swarm };
 }

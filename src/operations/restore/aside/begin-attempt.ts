@@ -10,6 +10,7 @@ import {
   plainTarget,
   RestoreRecord,
 } from '../machine/record.ts';
+import { purposeOf } from '../plan/archiving.ts';
 import { homesOf } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasUserData, type SeenMachine, type SeenPlace } from '../plan/survey.ts';
@@ -34,6 +35,9 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
     replaced: [...scope.replaced],
     containers,
     targets: seen.places.filter(isMovable).map((place) => targetOf(place, seen)),
+    otherDatabases: Object.fromEntries(
+      plan.otherDatabases.flatMap(({ service, names }) => (names ? [[service.name, [...names]]] : [])),
+    ),
   };
   const isUsers = (source: string): boolean =>
     seen.places.some((place) => place.source === source && place.has === 'data of the user');
@@ -45,6 +49,7 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
     foreign: [...seen.foreign, ...survey.foreign],
     claims: Object.fromEntries(Object.entries(before.claims).filter(([source]) => !isUsers(source))),
     homes: Object.fromEntries(homesOf(placement)),
+    purpose: purposeOf(plan),
     attempts: isNewRestore ? [attempt] : [...earlier, attempt],
   });
   await ignoreNotFound(seen.machine.engine.volumes.remove(helperName(seen.machine)));

@@ -1,5 +1,7 @@
 // Projects on a real engine: started in the order of a drill, by the user's Compose, so that `docker compose` in their folders knows them afterwards.
+import type { Start } from '../../../databases/archiving.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { fieldsOf, textOf } from '../../../project/compose/raw.ts';
 import { externalNetworksOf } from '../../../pipeline/deploy/externals.ts';
 import { projectDeployment } from '../../../pipeline/deploy/project/project-deployment.ts';
 import type { ComposeUp, Session } from '../../../pipeline/deploy/session.ts';
@@ -15,6 +17,7 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
   const { job, survey } = plan;
   const [machine] = plan.placement.machines;
   const { engine } = machine;
+  const starts = new Map<ServiceFacts, Start>();
   const up = async (stack: StackFacts, words: readonly string[], without?: string): Promise<void> => {
     const there = (await engine.volumes.list()).map(({ Name }) => Name);
     const overlay = overlayOf(
@@ -22,7 +25,10 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
       session.addedVolumes,
       (volume) => volume !== without && there.includes(volume),
     );
-    const isNeeded = Object.keys(overlay.volumes).length > 0;
+    for (const [service, start] of starts)
+      if (stack.services.includes(service))
+        Object.assign((overlay.services[service.name] ??= { volumes: [] }), start);
+    const isNeeded = Object.keys(overlay.services).length > 0;
     // Compose would also start a backup job that a service depends on.
     await compose(
       { job, machine, stack },
@@ -50,6 +56,16 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
       return [];
     },
     describeChanges: async () => [],
+    async changeStart(service, change) {
+      const own = fieldsOf(fieldsOf(stackOf(service, job).project?.config['services'])[service.name]);
+      const wordsOf = (field: unknown): string[] | undefined =>
+        Array.isArray(field) ? field.map(textOf) : undefined;
+      const start = await change({
+        entrypoint: wordsOf(own['entrypoint']),
+        command: wordsOf(own['command']),
+      });
+      if (start) starts.set(service, start);
+    },
     hold: () => projectDeployment({ ...session, leftOut: notLoading(job, survey) }).hold(),
     discard: async () => {},
     unmount(server, volume) {

@@ -1,4 +1,5 @@
-// How services come to run on real machines. Nothing in the user's files is adapted.
+// How services come to run on real machines. Nothing in the user's files is adapted to the machine.
+import type { Start } from '../../../databases/archiving.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import type { ComposeUp, Deployment } from '../../../pipeline/deploy/session.ts';
 import type { AddedVolumes } from '../../../project/drill-file/targets.ts';
@@ -6,7 +7,15 @@ import { earlyServices } from '../../../project/drill-file/early-services.ts';
 import { allServices, type Job } from '../plan/job.ts';
 import type { Survey } from '../plan/survey.ts';
 
+/** As the compose files have it. What is undefined comes from the image. */
+export interface OwnStart {
+  readonly entrypoint?: readonly string[] | undefined;
+  readonly command?: readonly string[] | undefined;
+}
+
 export interface RealDeployment extends Deployment {
+  /** For a service that is deployed, and has not started. @param change returns undefined to leave it as it is */
+  changeStart(service: ServiceFacts, change: (own: OwnStart) => Promise<Start | undefined>): Promise<void>;
   readonly composeUp?: ComposeUp;
   /** Ends the tasks of a stack, and returns when they are gone. */
   discard(): Promise<void>;

@@ -42,6 +42,16 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
       return [];
     },
     describeChanges: async () => [],
+    async changeStart({ fullName }, change) {
+      const { ContainerSpec: own } = (await machine.engine.services.inspect(fullName)).Spec.TaskTemplate;
+      const start = await change({ entrypoint: own?.Command, command: own?.Args });
+      if (start)
+        await editContainer(swarm, fullName, (spec) => ({
+          ...spec,
+          Command: [...start.entrypoint],
+          Args: [...start.command],
+        }));
+    },
     release: (_limit, services = servicesOf(session).map(({ fullName }) => fullName)) =>
       releaseOn(session, services, homes),
     hold: () => holdServices({ ...session, leftOut: notLoading(job, plan.survey) }),
@@ -84,17 +94,25 @@ async function mountAdded({ job }: Plan, { swarm }: Session): Promise<void> {
     ]);
 }
 
-type Mounts = NonNullable<NonNullable<ServiceSpec['TaskTemplate']['ContainerSpec']>['Mounts']>;
+type ContainerSpec = NonNullable<ServiceSpec['TaskTemplate']['ContainerSpec']>;
+type Mounts = NonNullable<ContainerSpec['Mounts']>;
+
+const editContainer = (
+  swarm: Session['swarm'],
+  service: string,
+  edit: (spec: ContainerSpec) => ContainerSpec,
+): Promise<unknown> =>
+  editService(swarm, service, ({ TaskTemplate: { ContainerSpec = {}, ...task }, ...spec }) => ({
+    ...spec,
+    TaskTemplate: { ...task, ContainerSpec: edit(ContainerSpec) },
+  }));
 
 const editMounts = (
   swarm: Session['swarm'],
   service: string,
   edit: (mounts: Mounts) => Mounts,
 ): Promise<unknown> =>
-  editService(swarm, service, ({ TaskTemplate: { ContainerSpec, ...task }, ...spec }) => ({
-    ...spec,
-    TaskTemplate: { ...task, ContainerSpec: { ...ContainerSpec, Mounts: edit(ContainerSpec?.Mounts ?? []) } },
-  }));
+  editContainer(swarm, service, (spec) => ({ ...spec, Mounts: edit(spec.Mounts ?? []) }));
 
 /** With `--only`, the services stay, and are held back. */
 async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm }: Session): Promise<void> {

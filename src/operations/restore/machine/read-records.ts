@@ -31,6 +31,7 @@ export interface Records {
   readonly filled: ReadonlyMap<string, Filled & { readonly subject: string }>;
   /** What the last restore of this project has filled, even if it has finished. */
   readonly lastFilled: RestoreRecord['filled'];
+  readonly lastPurpose: RestoreRecord['purpose'];
 }
 
 /** In seconds: the programs of a killed restore write what they have read already. */
@@ -67,6 +68,7 @@ export async function readRecords(machine: Machine): Promise<Records> {
     all,
     filled: new Map(filled),
     lastFilled: own?.record?.filled ?? {},
+    lastPurpose: own?.record?.purpose,
   };
 }
 

@@ -55,6 +55,8 @@ const Attempt = z.object({
   targets: z.array(Cleared),
   /** By source, the volume or path of data that was set aside, and that the journal of moves does not have yet. */
   adopted: z.record(z.string(), z.string()).optional(),
+  /** By service, the databases that it sets aside, and does not restore. */
+  otherDatabases: z.record(z.string(), z.array(z.string())).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
 
@@ -79,9 +81,13 @@ const Filled = z.object({
 });
 export type Filled = z.infer<typeof Filled>;
 
+/** A trial runs beside production, and must not write to its backup repository. */
+const Purpose = z.enum(['trial', 'replacement']);
+export type Purpose = z.infer<typeof Purpose>;
+
 export const RestoreRecord = z.object({
   version: z.literal(2),
-  /** `filling`: only database servers have started. `starting`: the application may run. `done`: only `filled` still counts. */
+  /** `filling`: only database servers have started. `starting`: the application may run. `done`: only `filled` and `purpose` still count. */
   stage: z.enum(['filling', 'starting', 'done']),
   /** When `starting` began, in seconds since 1970 by the clock of the machine. */
   startedAt: z.number(),
@@ -97,6 +103,8 @@ export const RestoreRecord = z.object({
   homes: z.record(z.string(), z.string()),
   /** The oldest first. */
   attempts: z.array(Attempt),
+  /** Undefined if nobody had to say. */
+  purpose: Purpose.optional(),
 });
 export type RestoreRecord = z.infer<typeof RestoreRecord>;
 

@@ -9,6 +9,7 @@ import { SERVICE_LABEL } from '../../../lab/swarm/service/containers.ts';
 import { tiedServices } from '../deploy/stacks.ts';
 import { typedCompose } from '../deploy/users-docker.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
+import type { Archiver } from '../plan/archiving.ts';
 import { hasService, type Job, stackOf } from '../plan/job.ts';
 import { replaceLostNodes, type Task } from '../plan/missing-nodes.ts';
 import { homesOf } from '../plan/placement.ts';
@@ -17,6 +18,7 @@ import { waitingServices } from '../plan/services.ts';
 import { withoutAnySecret } from '../../../support/redaction/names.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Stopped } from '../machine/record.ts';
+import { adviseOnArchiving, AFTER_TRIAL } from './archiving.ts';
 import { adviseOlderBackup, type Outcome } from './outcome.ts';
 
 const say = (text: string): Task => ({ text, commands: [] });
@@ -28,16 +30,19 @@ interface Observed {
   readonly ran: readonly Stopped[];
   /** In the order of the plan's machines, the images that services which wait still lack. */
   readonly missingImages: readonly (readonly string[])[];
+  /** The restored servers that archive their log. */
+  readonly archiving: readonly Archiver[];
 }
 
 export async function listLeftToDo(
   plan: Plan,
   result: Outcome['result'],
-  { ran, missingImages }: Observed,
+  { ran, missingImages, archiving }: Observed,
 ): Promise<Task[]> {
   const { job, placement, survey } = plan;
   const [machine] = placement.machines;
-  const onNewMachine = (text: string): Task[] => (job.only ? [] : [say(text)]);
+  const isTrial = job.purpose === 'trial';
+  const onNewMachine = (text: string): Task[] => (job.only || isTrial ? [] : [say(text)]);
   const inactive = ran.filter(
     ({ id, service }) => service === '' && survey.machines[0]?.containers.some(({ Id }) => Id === id),
   );
@@ -45,8 +50,9 @@ export async function listLeftToDo(
     ...onNewMachine(
       'If this is a new machine, make sure that the old machine is off, and stays off: two running copies of the application would both send mail and make backups.',
     ),
+    ...adviseOnArchiving(job, archiving),
     ...(await ofExpectations(plan)),
-    say(adviseOnUse(job, result)),
+    ...(isTrial ? AFTER_TRIAL : [say(adviseOnUse(job, result))]),
     ...plan.machines.flatMap(({ machine: { name } }, index) =>
       (missingImages[index] ?? []).map((image) =>
         say(
@@ -54,7 +60,7 @@ export async function listLeftToDo(
         ),
       ),
     ),
-    ...(await ofWaiting(plan, ran)),
+    ...(isTrial ? [] : await ofWaiting(plan, ran)),
     ...withCommands(
       'These containers belong to no active service, and were stopped. Start those that you need:',
       [...new Set(inactive.map(({ name }) => dockerOn(machine, 'start', name)))],
@@ -70,8 +76,10 @@ export async function listLeftToDo(
 function adviseOnUse(job: Job, result: Outcome['result']): string {
   if (result === 'check-failed')
     return `Do not send users to the restored application yet. Fix the cause of the failed check. Then run the same command again. If the backup is at fault, ${adviseOlderBackup(job)}.`;
+  if (result === 'unproven')
+    return `Look into the check that is unproven before you send users to the restored application. If the backup lacks data, ${adviseOlderBackup(job)}.`;
   if (job.only)
-    return 'Check the application. The volumes and databases that you did not select with --only are unchanged, so they may be newer than the restored data.';
+    return 'Check the application. The restore targets that you did not select with --only are unchanged, so they may be newer than the restored data.';
   return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;
 }
 

@@ -17,6 +17,7 @@ import { ownWordsOf } from '../../../project/compose/own-words.ts';
 import { formatDate } from '../../../sources/wording.ts';
 import { DrillError, usage } from '../../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../../support/project.ts';
+import type { Purpose } from '../machine/record.ts';
 import { listNeeded } from './needed.ts';
 import { findSidecars } from './sidecars.ts';
 
@@ -30,6 +31,10 @@ export interface Job extends ReadDrill {
   readonly sidecars: ReadonlyMap<string, string>;
   /** Whether what is in the way may be stopped, and kept under other names. */
   readonly setsAside: boolean;
+  /** Whether that includes databases of a restored server that the backup lacks. */
+  readonly setsAsideOthers?: boolean;
+  /** As the user has stated it. See `purposeOf`. */
+  readonly purpose?: Purpose | undefined;
   /** Names of the targets that `--only` selects; `found.stored` has only these. Undefined for all. */
   readonly only?: ReadonlySet<string> | undefined;
   /** Other projects, which define external networks or volumes that the machine lacks. */
@@ -46,6 +51,8 @@ export const isSelected = ({ only }: Job, target: Target): boolean =>
 export interface JobOptions {
   readonly at: string | undefined;
   readonly setsAside: boolean;
+  readonly setsAsideOthers?: boolean;
+  readonly purpose?: Purpose | undefined;
   /** Entries of `restore`, as the drill file names them; none for all. */
   readonly only: readonly string[];
   /** The directory of all runs. */
@@ -89,7 +96,7 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
 export async function findJob(
   name: string,
   drill: ReadDrill,
-  { at, setsAside, reports, only: names }: JobOptions,
+  { at, setsAside, setsAsideOthers = false, purpose, reports, only: names }: JobOptions,
 ): Promise<Job> {
   const read = { ...drill, targets: drill.targets.map(whole) };
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
@@ -99,7 +106,7 @@ export async function findJob(
     const hint = [error.hint, useOlder].filter(Boolean).join(' ');
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });
-  return { ...(await jobOf(name, read, found, reports)), setsAside, only };
+  return { ...(await jobOf(name, read, found, reports)), setsAside, setsAsideOthers, purpose, only };
 }
 
 /** Returns the job of a plain restore, for a backup that was already found. */

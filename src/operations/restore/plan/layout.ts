@@ -6,7 +6,7 @@ import { isFromBackup } from '../../../project/drill-file/targets.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { isSelected, type Job } from './job.ts';
 import { describePlace, locate, type Place, sourcesOf } from './places.ts';
-import { note, type Row, stop } from './row.ts';
+import { type Row, stop } from './row.ts';
 
 export const judgeLayout = (job: Job, places: readonly Place[]): Row[] => [
   ...places.filter(({ role }) => role === 'data').flatMap((place) => judgeNeeded(job, place, places)),
@@ -83,11 +83,5 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
         `In the drill file, ${adviseOnUnused(one)}.`,
       ),
     );
-  const wholeServers = [...new Set(servers)].map(({ name }) =>
-    note(
-      name,
-      'all existing databases of this service will be set aside. Afterwards, the service has only the databases that were restored from the backup',
-    ),
-  );
-  return [...ofEntries, ...withoutEntry, ...unrestored, ...wholeServers];
+  return [...ofEntries, ...withoutEntry, ...unrestored];
 }

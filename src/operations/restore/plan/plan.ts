@@ -1,17 +1,20 @@
 // Makes the plan of a restore. It only reads.
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
+import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { requireAlone } from '../machine/helper.ts';
 import { type Disk, ENGINE_DISK, findDisks } from '../machine/look.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
 import { readRecords } from '../machine/read-records.ts';
 import { hasPath } from '../machine/run-script.ts';
+import { describeArchiving, findArchiving } from './archiving.ts';
 import { describeDrills, describeFound } from './backup.ts';
 import { describeGaps, findGaps, type Gap } from './gaps.ts';
 import { type PlannedImage, planImages } from './images.ts';
 import type { Job } from './job.ts';
 import { judgeJob } from './judge-job.ts';
 import { judgeNetworks } from './networks.ts';
+import { findOtherDatabases, judgeOtherDatabases, type OtherDatabases } from './other-databases.ts';
 import { narrow } from './scope.ts';
 import { judgePlaces } from './obstacles-targets.ts';
 import { judgeUse } from './obstacles-containers.ts';
@@ -40,6 +43,9 @@ export interface Plan {
   readonly survey: Survey;
   readonly machines: readonly MachinePlan[];
   readonly gaps: readonly Gap[];
+  readonly otherDatabases: readonly OtherDatabases[];
+  /** The servers that archive their log, as far as that shows before their files are restored. */
+  readonly archiving: readonly ServiceFacts[];
   /** For people. */
   readonly sections: readonly Section[];
 }
@@ -66,11 +72,13 @@ export async function makePlan(
   const placement = isManager
     ? await placeInSwarm(named, { job, places, before: (await readRecords(first)).unfinished?.homes ?? {} })
     : placeAllOn(first, job);
-  const [survey, gaps, ofJob] = await Promise.all([
+  const [survey, gaps, ofJob, archiving] = await Promise.all([
     takeSurvey(job, places, placement),
     job.only ? [] : findGaps(job),
     judgeJob(job, places, isManager ? first : undefined),
+    findArchiving(job),
   ]);
+  const otherDatabases = await findOtherDatabases(job, survey);
   const machines = await Promise.all(
     survey.machines.map((seen) =>
       planMachine({ job: narrow(job, survey.scope, survey.scope.stopped), placement }, seen, {
@@ -94,6 +102,8 @@ export async function makePlan(
         ...ofJob,
         ...judgeProjectFiles(job, places, first),
         ...(await judgeUse(job, survey, placement)),
+        ...judgeOtherDatabases(job, otherDatabases),
+        ...describeArchiving({ job, survey, archiving }),
         ...(await judgeNetworks(job, first)),
       ],
     },
@@ -115,6 +125,8 @@ export async function makePlan(
     survey,
     machines,
     gaps,
+    otherDatabases,
+    archiving,
     sections: sections.filter(({ rows }) => rows.length > 0),
   };
 }

@@ -33,7 +33,7 @@ export interface SeenPlace extends Place {
   readonly writers: readonly ContainerSummary[];
 }
 
-export interface SeenMachine extends Pick<Records, 'lastFilled'> {
+export interface SeenMachine extends Pick<Records, 'lastFilled' | 'lastPurpose'> {
   readonly machine: Machine;
   /** An image with a shell. */
   readonly image: string;
@@ -80,7 +80,7 @@ async function lookAt(machine: Machine, job: Job, placement: Placement, scope: S
     machine.engine.volumes.list(),
     machine.images.shell(),
   ]);
-  const { unfinished: record, lastFilled } = records;
+  const { unfinished: record, lastFilled, lastPurpose } = records;
   // This program may run in a container that mounts the project.
   const all = listed.filter(({ Id, Labels }) => !(RESTORE_LABEL in Labels) && Id.slice(0, 12) !== hostname());
   const containers = all.filter((one) =>
@@ -99,7 +99,7 @@ async function lookAt(machine: Machine, job: Job, placement: Placement, scope: S
       .map((place) => lookAtPlace(place, { machine, job, records, own, strangers })),
   );
   const foreign = all.filter((one) => !own.includes(one)).map(({ Id }) => Id);
-  return { machine, image, record, lastFilled, needed, places, containers, strangers, foreign };
+  return { machine, image, record, lastFilled, lastPurpose, needed, places, containers, strangers, foreign };
 }
 
 interface Surroundings extends Pick<SeenMachine, 'machine' | 'strangers'> {

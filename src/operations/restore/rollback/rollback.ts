@@ -10,6 +10,7 @@ import { listMoves } from '../aside/move-data.ts';
 import { type Helper, HOST } from '../machine/helper.ts';
 import { stateDirectory } from '../machine/record.ts';
 import type { Task } from '../plan/missing-nodes.ts';
+import { describeDatabases } from '../plan/other-databases.ts';
 import { describePlace } from '../plan/places.ts';
 import type { Plan } from '../plan/plan.ts';
 import { defaultAttempt, rollbackScript } from './script.ts';
@@ -54,18 +55,32 @@ export async function describeAside(
   const lines = await Promise.all(
     helpers.map(async (helper) => {
       const where = helpers.length > 1 ? ` on ${helper.machine.name}` : '';
-      const listed = await listAside(helper).catch(() => [
-        `# Could not list it: look in ${stateDirectory(helper.machine)}, and for *.aside-* next to the bind mounts`,
-      ]);
+      const listed = await listAside(helper).catch(() =>
+        helper.record.attempts.some(({ foundData }) => foundData)
+          ? [
+              `# Could not list it: look in ${stateDirectory(helper.machine)}, and for *.aside-* next to the bind mounts`,
+            ]
+          : [],
+      );
       return listed.map((line) => line + where);
     }),
   );
   const text = 'This data was set aside. Remove it when you need neither it nor the rollback any more:';
   return [
+    ...describeOffline(helpers),
     ...(lines.flat().length > 0 ? [{ text, commands: lines.flat() }] : []),
     ...(script === undefined ? [] : describeRollback(plan, helpers[0] as Helper, script)),
   ];
 }
+
+/** Every machine records the same databases. */
+const describeOffline = ([helper]: readonly Helper[]): Task[] =>
+  (helper?.record.attempts ?? [])
+    .flatMap(({ otherDatabases = {} }) => Object.entries(otherDatabases))
+    .map(([service, names]) => ({
+      text: `Service ${service} had ${describeDatabases(names)} that the backup lacks. The data that was set aside may be the only copy, so keep it until you have loaded what you need from it.`,
+      commands: [],
+    }));
 
 async function listAside(helper: Helper): Promise<string[]> {
   const { machine, record } = helper;

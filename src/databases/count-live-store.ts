@@ -1,19 +1,13 @@
 // Counts a data store in production with its own client, which ends in time even if this process is killed.
-import { execInTask, type ServiceTask } from '../../../lab/containers/task.ts';
-import { DATA_STORES } from '../../../databases/all.ts';
-import { COUNT_TIMEOUT, type LiveServer } from '../../../databases/common/live-count.ts';
-import type { Count, Database } from '../../../databases/database.ts';
-import type { Described } from '../../../databases/described.ts';
-import { LOOK, readStarting } from '../../../databases/starting.ts';
-import { loginIn, parseCounts } from '../../../databases/store-client.ts';
-import { type Seconds, seconds } from '../../../support/clock.ts';
-import {
-  asSettings,
-  RUN_LINE,
-  type TypedCommand,
-  typedCommand,
-} from '../../../support/program/typed-command.ts';
-import type { Budget } from '../live.ts';
+import { execInTask, type ServiceTask } from '../lab/containers/task.ts';
+import { DATA_STORES } from './all.ts';
+import { COUNT_TIMEOUT, type LiveServer } from './common/live-count.ts';
+import type { Count, Database } from './database.ts';
+import type { Described } from './described.ts';
+import { LOOK, readStarting } from './starting.ts';
+import { loginIn, parseCounts } from './store-client.ts';
+import { type Seconds, seconds } from '../support/clock.ts';
+import { asSettings, RUN_LINE, type TypedCommand, typedCommand } from '../support/program/typed-command.ts';
 
 /**
  * Runs "$@" for at most $0 seconds, with a TMPDIR that it removes. The engine makes each command a process group, so `-$$` also reaches
@@ -30,12 +24,19 @@ wait $client`;
 /** Some clients need their password in a file, or keep logs in their home. */
 const IN_OWN_HOME = `export HOME="$TMPDIR"; ${RUN_LINE}`;
 
+export interface StoreBudget {
+  /** For exact counts. After it, the remaining parts are estimated. */
+  readonly counting: Seconds;
+  /** Whether commands may run that were never tested with a real server. */
+  readonly allowsUntested?: boolean;
+}
+
 /** Returns one database without a name. */
 export async function countDataStore(
   task: ServiceTask,
   database: Database,
   service: Described,
-  { counting, allowsUntested }: Budget,
+  { counting, allowsUntested }: StoreBudget,
 ): Promise<LiveServer> {
   const { count, name } = database;
   const store = DATA_STORES.find((one) => one === database);
