@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
 import { describeNewer } from '../pipeline/verify/trends/change-facts.ts';
+import { shownName } from '../pipeline/verify/trends/directory-names.ts';
 import type { BackupSearch, StoredBackup } from '../drill/stored-plan.ts';
 import type { Contents } from '../model/contents.ts';
 import { nameInLedger, type StoredCheck } from '../formats/released-words.ts';
@@ -11,7 +12,6 @@ import { DrillError, usage } from '../support/errors.ts';
 import { runCommand } from '../support/project.ts';
 import { EXIT } from '../terminal/exit-codes.ts';
 import { isOfKind } from '../model/check.ts';
-import { shownDirectory } from '../support/redaction/directory-name.ts';
 import { recallDirectories } from '../support/redaction/kept-directories.ts';
 import { audienceOf } from '../terminal/audience.ts';
 import type { Selection } from './select/selection.ts';
@@ -124,7 +124,7 @@ const lossesOf = (known: Remembered, backups: readonly StoredBackup[]) =>
     const counted = known[of]?.find((one) => one.takenAt === takenAt);
     return (counted?.losses ?? []).map(({ kind, name }) => ({
       of,
-      name: kind === 'folders' || kind === 'bytes' ? shownDirectory(name) : name,
+      name: shownName({ of, kind }, name),
     }));
   });
 

@@ -5,6 +5,7 @@ import {
   isSameDirectory,
   knowDirectory,
   revealDirectory,
+  shownDirectory,
   storedDirectory,
 } from '../../../support/redaction/directory-name.ts';
 import { keepDirectories, recallDirectories } from '../../../support/redaction/kept-directories.ts';
@@ -36,6 +37,9 @@ function renameLoss(owner: Owner, name: string, rename: Rename): string {
 
 /** Returns the name of a loss as files and `accept` commands have it. */
 export const storedName = (owner: Owner, name: string): string => renameLoss(owner, name, storedDirectory);
+
+/** Returns the name of a loss for a sentence. */
+export const shownName = (owner: Owner, name: string): string => renameLoss(owner, name, shownDirectory);
 
 export const revealName = (owner: Owner, name: string): string => renameLoss(owner, name, revealDirectory);
 
