@@ -9,10 +9,10 @@ import { backUpMachine, writeSmallProjects } from '../test/restore/support/lost-
 import { daysAfter, drillResult, night, reportsWith } from '../test/support/history/ledger.ts';
 import { withCommit } from './other-commit.ts';
 
-const { AGAINST = '5554c7c5', ONLY, TURNS = '2' } = process.env;
+const { AGAINST = '1405a5f3', ONLY, TURNS = '2' } = process.env;
 
-/** Three drills and their signed runs, in a format that both commits read. */
-const SAMPLE = join(PACKAGE, 'test/fixtures/released/5554c7c5/project.tar.gz');
+/** Four drills and their signed runs, in a format that both commits read. */
+const SAMPLE = join(PACKAGE, 'test/fixtures/released/1405a5f3/project.tar.gz');
 /** These commands end where they would connect, so their row shows the time to start. */
 const NO_ENGINE = '--engine unix://$PWD/no.sock';
 

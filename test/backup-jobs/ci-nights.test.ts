@@ -102,16 +102,19 @@ test('the jobs that e35e4509 generated run drills, and sign and record the night
   expect(ofPullRequest.output).toContain('example');
 });
 
-test('the job that 5554c7c5 generated runs drills with today’s action, and signs and records the night', async () => {
-  await swarmDrill('init', '--example');
-  commitAll(project);
-  const { jobs } = await readWorkflow(released('5554c7c5/github.yml'));
-  const runner = await checkOut(project, join(directory, 'night'));
-  const { exitCode, output } = await runner.run(
-    drillStepOf(jobs.night, SECRETS),
-    {},
-    { INPUT_TAGS: 'smoke' },
-  );
-  expect(exitCode, output).toBe(0);
-  expect(await recordedRuns()).toMatchObject([signed('recovered')]);
-});
+test.for(['5554c7c5', '1405a5f3'])(
+  'the job that %s generated runs drills with today’s action, and signs and records the night',
+  async (commit) => {
+    await swarmDrill('init', '--example');
+    commitAll(project);
+    const { jobs } = await readWorkflow(released(`${commit}/github.yml`));
+    const runner = await checkOut(project, join(directory, 'night'));
+    const { exitCode, output } = await runner.run(
+      drillStepOf(jobs.night, SECRETS),
+      {},
+      { INPUT_TAGS: 'smoke' },
+    );
+    expect(exitCode, output).toBe(0);
+    expect(await recordedRuns()).toMatchObject([signed('recovered')]);
+  },
+);

@@ -1,4 +1,4 @@
-// The commands of 0.4.0 are still there, with their arguments and flags.
+// The commands of 0.5.0 are still there, with their arguments and flags.
 import { readFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { type CommandShape, readCommands } from '../support/commands.ts';
@@ -10,7 +10,7 @@ type Commands = Readonly<Record<string, CommandShape>>;
 async function readReleased(): Promise<Commands> {
   // Only the plugin for vitest of the same version calls this one.
   const { 'run-for-vitest': _own, ...others } = JSON.parse(
-    await readFile(released('5554c7c5/commands.json'), 'utf8'),
+    await readFile(released('1405a5f3/commands.json'), 'utf8'),
   ) as Commands;
   return others;
 }

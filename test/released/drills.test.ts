@@ -106,7 +106,7 @@ test(
   },
 );
 
-test.for(['e35e4509', '5554c7c5'] as const)(
+test.for(['e35e4509', '5554c7c5', '1405a5f3'] as const)(
   'the drills of %s find their manifest, and the fixtures of their backup job',
   needs({ 'Docker Compose': (await findCompose().catch(() => undefined)) !== undefined }),
   async (commit) => {

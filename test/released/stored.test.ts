@@ -1,12 +1,17 @@
 // What users stored with released versions is read by today's: their runs, ledger, baseline, keys, evidence.yml and notify file. Each test
 // also damages what it reads, to see that it can fail. drills.test.ts reads their drills.
+import { globSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { readAccepted } from '../../src/pipeline/verify/trends/accepted.ts';
+import { readPlan } from '../../src/records/evidence/format/plan.ts';
 import type { Verification } from '../../src/records/evidence/verify/verify.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { type ProgramResult, swarmDrill, swarmDrillWith } from '../support/program.ts';
-import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
+import { openReleasedProject, released, type ReleasedProject } from '../support/released.ts';
 
 /** `run` is a signed one in which `drill` recovered, and `then` is just after it: later, its drills are overdue. */
 const RELEASES = [
@@ -85,6 +90,16 @@ const RELEASES = [
       { directory: '2027-01-05T14-48-43Z', verdict: 'recovered' },
     ],
   },
+  {
+    commit: '1405a5f3',
+    drill: 'shop',
+    run: '2027-01-08T19-43-39Z',
+    then: '2027-01-08T22:00:00Z',
+    runs: [
+      { directory: '2027-01-08T19-43-39Z', verdict: 'recovered' },
+      { directory: '2027-01-08T19-42-57Z', verdict: 'not-recovered' },
+    ],
+  },
 ] as const;
 
 /** The points of `verify` that pass as long as nobody changes what was stored. */
@@ -132,7 +147,7 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
     if (!isThorough) return;
 
     test('finds a changed journal, and a ledger without its first line', async () => {
-      await project.damage(`reports/${run}/${drill}/journal.jsonl`, '"journal":3', '"journal":3 ');
+      await project.damage(`reports/${run}/${drill}/journal.jsonl`, '"journal":', '"journal": ');
       expect(await changed(`reports/${run}`)).toContain('digest of every file, and no other file');
       const ledger = project.path('reports/ledger.jsonl');
       await writeFile(ledger, (await readFile(ledger, 'utf8')).replace(/^.*\n/, ''));
@@ -176,7 +191,7 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
     expect(await read(rebuilt)).toMatchObject(await read(old));
     expect(await readdir(rebuilt)).toContain('report.html');
 
-    await project.damage('rebuilt/journal.jsonl', '"journal":3', '"journal":2');
+    await project.damage('rebuilt/journal.jsonl', '"journal":', '"journal":9');
     expect((await project.run('report', rebuilt)).exitCode).toBe(64);
   });
 
@@ -349,7 +364,7 @@ test('status says how much of a backup in parts the drills of 1b8b5ce4 have rest
   );
 });
 
-test.for(['ad511642', 'e35e4509', '5554c7c5'] as const)(
+test.for(['ad511642', 'e35e4509', '5554c7c5', '1405a5f3'] as const)(
   'the restores of %s count as no runs, and their files survive the removal of old runs',
   async (commit) => {
     project = await openReleasedProject(commit);
@@ -385,4 +400,68 @@ test.for([
   const read = async (directory: string): Promise<object> =>
     JSON.parse(await readFile(project.path(`${directory}/report.json`), 'utf8')) as object;
   expect(await read('rebuilt')).toMatchObject(await read(`reports/${drill}`));
+});
+
+describe('what 1405a5f3 stored:', () => {
+  beforeEach(async () => {
+    project = await openReleasedProject('1405a5f3');
+  });
+
+  /** Returns the plan of a run that records it, and then finds no engine. */
+  async function planTonight(key: string) {
+    const run = ['run', 'shop', 'cloud', '--reports', `by-${key}`, '--engine', 'unix:///nowhere/docker.sock'];
+    const { exitCode, stderr } = await project.run(...run, '--signing-key', `${key}.pem`);
+    expect(exitCode, stderr).toBe(2);
+    return (await readPlan(project.path(`by-${key}/latest`)))?.drills ?? [];
+  }
+
+  test.for([
+    ['a backup job', 'latest/example', 'recovered'],
+    ['accepted losses', 'latest/cloud', 'recovered'],
+    ['lost directories', '2027-01-08T19-42-57Z/cloud', 'not-recovered'],
+    ['a backup that lacks what production had', '2027-01-08T19-42-57Z/shop', 'not-recovered'],
+  ] as const)('report rebuilds the drill of %s from its journal of version 4', async ([, drill, verdict]) => {
+    await cp(project.path(`reports/${drill}/journal.jsonl`), project.path('rebuilt/journal.jsonl'));
+    const read = (file: string): Promise<string> => readFile(project.path(file), 'utf8');
+    expect(await read('rebuilt/journal.jsonl')).toContain('"journal":4');
+    expect((await project.run('report', 'rebuilt')).stdout).toMatch(new RegExp(`^${verdict}: `));
+    const { checks, actual } = JSON.parse(await read(`reports/${drill}/report.json`)) as Report;
+    expect(JSON.parse(await read('rebuilt/report.json'))).toMatchObject({ verdict, checks, actual });
+  });
+
+  test('the signing key gives the drill files the same keyed digests, and the plan has all acceptances', async () => {
+    const stored = (await readPlan(project.path('reports/latest')))?.drills.slice(0, 2) ?? [];
+    const tonight = await planTonight('night');
+    expect(tonight.map(({ sha256 }) => sha256)).toEqual(stored.map(({ sha256 }) => sha256));
+    expect(
+      tonight.map(({ accepted = [] }) => accepted.map(({ once, recurring }) => once ?? recurring)),
+    ).toEqual([
+      ['uploads/thumbnails', 'db/events_*'],
+      [true, 'export-*'],
+    ]);
+    expect((await planTonight('reviewer'))[0]?.sha256).not.toBe(stored[0]?.sha256);
+  });
+
+  test('accept finds a lost directory by its name in the history, and keeps the earlier acceptances', async () => {
+    const accept = (directory: string) =>
+      project.run('accept', 'cloud', `data/${directory}`, '--because', 'again', '--reports', 'before-accept');
+    expect(await accept('third.user@shop.example')).toMatchObject({ exitCode: 0 });
+    expect(await accept('first.user@shop.example')).toMatchObject({ exitCode: 64 });
+    expect(await readAccepted(project.path('drills/cloud.drill.yml'))).toMatchObject([
+      { because: 'the account was closed', once: true, before: 10 },
+      { because: 'exports expire', recurring: 'export-*' },
+      { because: 'again', once: true, before: 10 },
+    ]);
+  });
+
+  test('the report of the restore names the tar file with a container’s own files', async () => {
+    const [report = ''] = globSync(project.path('reports/restores/*/report.json'));
+    expect(await readFile(report, 'utf8')).toContain('/aside-20270108T190450Z/shop-web-1.tar');
+    const { stdout } = await execa('tar', [
+      '-xOf',
+      released('1405a5f3/aside/shop-web-1.tar'),
+      'opt/notes/todo.txt',
+    ]);
+    expect(stdout).toBe('order more paper');
+  });
 });

@@ -25,6 +25,7 @@ export const WITH_SWARM_FILE = [
   'ad511642',
   'e35e4509',
   '5554c7c5',
+  '1405a5f3',
 ];
 
 /** Returns the files of a swarm directory that a stopped engine left, by path. */
@@ -40,7 +41,15 @@ export async function releasedDirectory(commit: string): Promise<ReadonlyMap<str
 
 /** A release of which there is the project of a user. */
 type Release =
-  '5cb3cbe' | '31c85e4' | '3849aa63' | '3110a09c' | '1b8b5ce4' | 'ad511642' | 'e35e4509' | '5554c7c5';
+  | '5cb3cbe'
+  | '31c85e4'
+  | '3849aa63'
+  | '3110a09c'
+  | '1b8b5ce4'
+  | 'ad511642'
+  | 'e35e4509'
+  | '5554c7c5'
+  | '1405a5f3';
 
 export interface ReleasedProject extends AsyncDisposable {
   path(file: string): string;

@@ -32,7 +32,7 @@ kill -KILL $!; cp /mnt/backup/shop.sql /srv/backup`;
 
 const USER_FILES = '/media/1.txt /bills/mine /sessions/mine';
 
-test.for(['ad511642', 'e35e4509', '5554c7c5'])(
+test.for(['ad511642', 'e35e4509', '5554c7c5', '1405a5f3'])(
   'finishes a killed restore of %s, and rolls back to the data from before it',
   needs('root'),
   async (commit, context) => {
@@ -56,12 +56,17 @@ test.for(['ad511642', 'e35e4509', '5554c7c5'])(
         'web:/sessions': { empty: 'users sign in again' },
       }),
     });
-    await ok(`docker compose up --detach; docker exec shop-web-1 sh -c 'echo mine | tee ${USER_FILES}'`);
+    await ok(
+      `docker compose up --detach; docker exec shop-web-1 sh -c 'echo mine | tee ${USER_FILES} /opt/notes'`,
+    );
     await sql(root, 'create table orders as select generate_series(1, 777) id');
     await ok(KILL_DURING_LOAD);
 
     const said = await ok('swarm-drill restore shop --yes --set-aside');
     expect(await sql(root, 'select count(*) from orders')).toBe('500');
+    // Earlier releases saved a container's own files as an image, or not at all.
+    if (commit === '1405a5f3')
+      expect(await ok(`tar -xOf ${/\S+\/shop-web-1\.tar/.exec(said)?.[0]} opt/notes`)).toBe('mine');
     await ok('diff -r /srv/backup/files bills; docker exec shop-web-1 diff -r /bills /media');
     const { checks } = JSON.parse(await ok('cat reports/restores/*/report.json')) as {
       checks: CheckResult[];

@@ -1,4 +1,4 @@
-// Drills whose compose files are in the backup, as users of 0.4.0 write them.
+// Drills whose compose files are in the backup, as users of 0.5.0 write them.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import { backupDrill } from 'swarm-drill';
 

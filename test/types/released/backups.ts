@@ -1,4 +1,4 @@
-// Drills of a user's own stacks and backups, as users of 0.4.0 write them.
+// Drills of a user's own stacks and backups, as users of 0.5.0 write them.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import {
   backupDrill,

@@ -1,4 +1,4 @@
-// Drills that use the exports of `swarm-drill`, as users of 0.4.0 write them.
+// Drills that use the exports of `swarm-drill`, as users of 0.5.0 write them.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import {
   type Aftermath,

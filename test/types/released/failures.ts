@@ -1,4 +1,4 @@
-// Failures of a backup job drill, and dumps alone, as users of 0.4.0 write them.
+// Failures of a backup job drill, and dumps alone, as users of 0.5.0 write them.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import { backupDrill, disasters, type DrilledApp, seconds } from 'swarm-drill';
 import { scaled } from 'swarm-drill/workload';

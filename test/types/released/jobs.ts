@@ -1,4 +1,4 @@
-// Drills of a backup job, custom checks and attachments, as users of 0.4.0 write them.
+// Drills of a backup job, custom checks and attachments, as users of 0.5.0 write them.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import { attach, backupDrill, check, type RunningApp } from 'swarm-drill';
 

@@ -1,4 +1,4 @@
-// Projects, parts, runbooks and stored backups, as users of 0.4.0 write them.
+// Projects, parts, runbooks and stored backups, as users of 0.5.0 write them.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import {
   backupDrill,

@@ -1,4 +1,4 @@
-// A workload that uses the exports of `swarm-drill/workload`, as users of 0.4.0 write it.
+// A workload that uses the exports of `swarm-drill/workload`, as users of 0.5.0 write it.
 // This must compile. Change it only by a step of CHANGELOG.md.
 import type {
   Application,

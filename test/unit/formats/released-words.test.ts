@@ -57,13 +57,16 @@ test('the checks of e35e4509 have the names that it wrote into its ledger', asyn
   );
 });
 
-test('the checks of 5554c7c5 have the names that it wrote into its ledger', async () => {
-  await using project = await openReleasedProject('5554c7c5');
+test.for([
+  ['5554c7c5', 2],
+  ['1405a5f3', 3],
+] as const)('the checks of %s have the names that it wrote into its ledger', async ([commit, drills]) => {
+  await using project = await openReleasedProject(commit);
   const read = (file: string): string => readFileSync(project.path(`reports/${file}`), 'utf8');
   const end = JSON.parse(read('ledger.jsonl').split('\n')[3] ?? '') as {
     drills: { drill: string; expected: string[] }[];
   };
-  expect(end.drills).toHaveLength(2);
+  expect(end.drills).toHaveLength(drills);
   for (const { drill, expected } of end.drills) {
     const { events } = parseJournal(read(`latest/${drill}/journal.jsonl`));
     const names = selectEvents(events, 'check').map(({ check }) => nameInLedger(check));

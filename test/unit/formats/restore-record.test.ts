@@ -32,11 +32,11 @@ test('refuses a record of another version', () => {
   expect(upgradeRecord({ ...releasedRecord('filling'), version: 3 }, 'then')).toBeUndefined();
 });
 
-test.for(
-  ['e35e4509', '5554c7c5'].flatMap((commit) =>
-    ['filling-after-set-aside', 'done'].map((name) => `${commit}/records/${name}.json`),
-  ),
-)('opens %s whole', (file) => {
+test.for([
+  ...['e35e4509', '5554c7c5', '1405a5f3'].map((commit) => `${commit}/records/filling-after-set-aside.json`),
+  ...['e35e4509', '5554c7c5'].map((commit) => `${commit}/records/done.json`),
+  '1405a5f3/records/starting.json',
+])('opens %s whole', (file) => {
   const text = readFileSync(released(file), 'utf8');
   // Only the helper that holds the lock reads this field.
   const { writer: _, ...stored } = JSON.parse(text) as Record<string, unknown>;

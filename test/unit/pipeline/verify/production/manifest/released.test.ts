@@ -1,4 +1,4 @@
-// The manifests that 0.3.0 and 0.4.0 recorded, and the nodes that their drills remembered.
+// The manifests that releases since 0.3.0 recorded, and the nodes that their drills remembered.
 import { createReadStream } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
@@ -50,7 +50,20 @@ test('a manifest of 5554c7c5 opens with its owners, symlinks, hashes and secret 
   ]);
 });
 
-test.for(['e35e4509', '5554c7c5'] as const)(
+test('a manifest of 1405a5f3 opens with the directory and the rows that its backup lacks', async () => {
+  await using shop = await openReleasedProject('1405a5f3');
+  const manifest = await open(shop.path('backup/manifest.json.gz'));
+  const uploads = manifest.mounts.find(({ source }) => source === 'shop_uploads') ?? expect.fail();
+  const files = (await Array.fromAsync(manifest.entries(uploads))).flat();
+  expect(files.filter(([path]) => path.startsWith('thumbnails/'))).toHaveLength(12);
+  // Of a small file, it keeps only 8 bits of the hash.
+  expect(uploads.hashes).toContainEqual(['1.txt', sha256('picture one\n').slice(0, 2)]);
+  expect(manifest.servers[0]?.databases[1]?.tables).toContainEqual(
+    expect.objectContaining({ name: 'public.events_2026', rows: 2000 }),
+  );
+});
+
+test.for(['e35e4509', '5554c7c5', '1405a5f3'] as const)(
   'the nodes that had a manifest for %s are still expected',
   async (commit) => {
     await using shop = await openReleasedProject(commit);
