@@ -49,8 +49,10 @@ export function checkMergedFiles(run: StoredRun, findings: Findings): void {
     for (const [name, digest] of part.statement?.subjects ?? []) {
       const isOfDrill = name.includes('/') && !name.startsWith(`${MERGED_RUNS}/`);
       const place = isOfDrill ? name : `${MERGED_RUNS}/${part.name}/${name}`;
-      // Reports are built again for the merged run, and point 5 compares them with the journals. The lists of backups are joined.
-      if (/\.html$|(^|\/)(report|run)\.json$|^junit\.xml$|^accounting\.json$/.test(name)) continue;
+      // Reports are built again for the merged run, and point 5 compares them with the journals. The lists of backups and the
+      // earlier results are joined.
+      if (/\.html$|(^|\/)(report|run)\.json$|^junit\.xml$|^(accounting|earlier-results)\.json$/.test(name))
+        continue;
       const got = run.statement?.subjects.get(place);
       findings.compare(name, 'not the file that the merged run signed', digest, got);
     }
