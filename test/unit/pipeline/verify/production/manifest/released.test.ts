@@ -57,7 +57,7 @@ test('a manifest of 1405a5f3 opens with the directory and the rows that its back
   const files = (await Array.fromAsync(manifest.entries(uploads))).flat();
   expect(files.filter(([path]) => path.startsWith('thumbnails/'))).toHaveLength(12);
   // Of a small file, it keeps only 8 bits of the hash.
-  expect(uploads.hashes).toContainEqual(['1.txt', sha256('picture one\n').slice(0, 2)]);
+  expect(uploads.checksums).toContainEqual(['1.txt', sha256('picture one\n').slice(0, 2)]);
   expect(manifest.servers[0]?.databases[1]?.tables).toContainEqual(
     expect.objectContaining({ name: 'public.events_2026', rows: 2000 }),
   );
