@@ -46,6 +46,29 @@ const PROJECTS = {
       scheduler: { ...idle, image: 'mcuadros/ofelia' },
     },
   }),
+  scripts: galleryWith({
+    services: {
+      built: { build: 'cron' },
+      inline: { ...idle, command: 'sh /job', configs: ['job'] },
+      restored: { ...idle, command: 'sh job.sh', working_dir: '/ops', volumes: ['ops:/ops'] },
+      status: { ...idle, network_mode: 'service:restored' },
+      admin: { ...idle, volumes: ['./cron:/cron:ro'] },
+    },
+    volumes: { ops: null },
+    compose: { configs: { job: { content: 'restic forget --prune' } } },
+    files: {
+      'cron/Dockerfile': `FROM alpine\nCOPY *.sh /usr/local/bin/\nRUN echo '@daily job.sh' | crontab -\nCMD ["crond", "-f"]\n`,
+      'cron/job.sh': 'pg_dump shop',
+    },
+    backup: { 'ops/job.sh': 'borg prune' },
+    drill: { restore: { ops: { files: '/ops' } } },
+  }),
+  'in-network': galleryWith({
+    services: { db: { ...postgres, network_mode: 'service:backup' }, backup: idle },
+    volumes: { db: null },
+    backup: { 'shop.sql': dumpOfShop() },
+    drill: { restore: { db: { postgres: '/shop.sql' } } },
+  }),
   'shared-env': galleryWith({
     services: {
       web: { ...web, volumes: ['media:/media'], environment: { BORG_REPO: '/repository' } },
@@ -159,6 +182,22 @@ describe('validate', () => {
       { detail: 'saver (runs restic), cron (has BORG_REPO), scheduler (its image is ofelia)' },
     ]);
     expect(rowsOf('shared-env', 'warnings')).toEqual([]);
+  });
+
+  test('finds a backup job in a built image, a config and the backup itself, and holds the users of its network', () => {
+    const [row] = rowsOf('scripts', 'warnings') ?? [];
+    expect(row?.detail.split(', ')).toEqual([
+      'built (runs pg_dump in /usr/local/bin/job.sh)',
+      'inline (runs restic in /job)',
+      'restored (runs borg in /ops/job.sh)',
+      'status (shares the network of restored)',
+    ]);
+  });
+
+  test('refuses to load a dump into a server that needs the network of a sidecar', () => {
+    expect(linesOf('in-network', 'refusals')).toEqual([
+      expect.stringContaining('db: shares the network of backup'),
+    ]);
   });
 
   test('prints no value of a variable, secret or driver option', () => {

@@ -27,7 +27,7 @@ export interface Job extends ReadDrill {
   readonly found: FoundBackup;
   /** Files and folders of this computer that the restore reads while it runs. */
   readonly needed: readonly string[];
-  /** Services that wait as those of `leave-out` do, although the drill runs them: by full name, what shows that they make backups. */
+  /** Services that wait as those of `leave-out` do, although the drill runs them: by full name, why. */
   readonly sidecars: ReadonlyMap<string, string>;
   /** Whether what is in the way may be stopped, and kept under other names. */
   readonly setsAside: boolean;
@@ -120,7 +120,7 @@ export const jobOf = async (
   name,
   found,
   needed: await listNeeded(read, found, reports),
-  sidecars: findSidecars(read),
+  sidecars: await findSidecars(read, found),
   setsAside: false,
 });
 
