@@ -102,7 +102,6 @@ describe(
         limits = lab.limits as LabLimits;
         expect(limits.memoryBytes).toBeLessThan(freemem());
         const share = await measureShare(production, lab);
-        console.log(`production got ${Math.round(share * 100)} % of the processor`);
         expect(share).toBeGreaterThan(0.8);
 
         await using busy = await startBusy(lab);
@@ -126,7 +125,9 @@ describe(
         'own-limit': wiki({}, allocate(200), { mem_limit: '60m', memswap_limit: '60m' }),
         greedy: wiki({}, allocate(1500)),
         'not-up': wiki({ rto: '8s' }, 'sleep 600'),
-        lossy: wiki({ rto: '8s', expect: [{ http: ':8080/2.jpg' }] }),
+        slow: wiki({ rto: '2s' }),
+        // An answer counts as wrong once it has been the same for 20 s.
+        lossy: wiki({ rto: '60s', expect: [{ http: ':8080/2.jpg' }] }),
       };
       for (const [name, project] of Object.entries(projects)) await writeProject(shop, name, project);
       const meminfo = await readFile('/proc/meminfo', 'utf8');
@@ -147,11 +148,10 @@ describe(
           { cwd: shop.path, env: { NO_COLOR: '1' }, reject: false, all: true },
         );
       const { all } = await swarmDrill('run', '--no-check');
-      console.log(all);
       const report = async (name: string) =>
         JSON.parse(await readFile(join(shop.path, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
 
-      expect(all).toMatch(/at low priority, with at most 99\d MB of memory/);
+      expect(all).toMatch(/at low priority, with at most 998\.4 MB of memory/);
       expect((await report('good-one')).environment?.isLowPriority).toBe(true);
       expect(outcome(await report('good-one'))).toMatch(/^recovered/);
       expect(outcome(await report('own-limit'))).toMatch(/^recovered/);
@@ -163,6 +163,7 @@ describe(
         verdict: 'inconclusive',
         failure: { code: 'late-at-low-priority' },
       });
+      expect(outcome(await report('slow'))).toMatch(/^inconclusive: .*RTO.* at low priority/);
       expect(outcome(await report('lossy'))).toMatch(/^not-recovered/);
     });
   },
