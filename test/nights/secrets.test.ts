@@ -1,5 +1,5 @@
 // A word of its own is in every secret, key, answer, argument, row, file name, log line and error of a green, a red and a killed drill. Afterwards
-// each is in the user's own files only, and meanwhile none was in the arguments of a process.
+// each is in the user's own files only, except for the name of a top-level directory, and meanwhile none was in the arguments of a process.
 import { randomInt } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +12,7 @@ import { embeddedObstacle } from '../../src/lab/embedded.ts';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
+import { isSwitchedOn } from '../../src/support/switched-on.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { COMPOSE, Shop } from '../own-backup/support/shop.ts';
 import { DrillRun } from '../support/drill-run.ts';
@@ -274,7 +275,13 @@ describe(
       const hasWord = ['-type', 'f', '-exec', 'grep', '-lsF', '-f', join(home, 'words'), '{}', '+'];
       // Labs of other tests come and go while it looks.
       const search = (...args: string[]) => execa('find', [...args, ...hasWord], { reject: false });
-      expect((await search(...places, '-newer', join(home, 'marker'))).stdout).toBe('');
+      // The one exception: a terminal has to name a directory after it has vanished from the backup.
+      const names = join(cacheDirectory(), 'directory-names.json');
+      const others = await search(...places, '-newer', join(home, 'marker'), '!', '-path', names);
+      expect(others.stdout).toBe('');
+      expect(wordsIn(await readFile(names, 'utf8').catch(() => ''))).toEqual(
+        isSwitchedOn('CI') ? [] : ['top-level directory'],
+      );
       // The control.
       expect((await search(shop.path)).stdout).toContain('ops/backup.env');
     });
