@@ -1,5 +1,5 @@
 // Deletes what is in the directories of a node, such as the sources of bind mounts.
-import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import { isConflict, isNotFound } from '../../lab/engine/errors.ts';
 import { completedOutput } from '../../lab/engine/process.ts';
 import type { Node } from '../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
@@ -30,7 +30,10 @@ export const emptyDirectories = (
     async cause() {
       const { containers } = node.engine;
       for (const { Id } of await containers.list({ filters: { volume: paths } }))
-        await ignoreNotFound(containers.remove(Id, { keepVolumes: true }));
+        await containers.remove(Id, { keepVolumes: true }).catch((error: unknown) => {
+          // The engine may still be removing the container of `look`.
+          if (!isNotFound(error) && !isConflict(error)) throw error;
+        });
       await node.exec(['sh', '-euc', DELETE, 'sh', ...paths]);
     },
   });
