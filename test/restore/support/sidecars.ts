@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { commandsAfter, type Hoster, type NewMachine } from './machines.ts';
-import { DB, DUMP, drillWith, FILES, layOut, webWith } from './small-project.ts';
+import { DB, DUMP, drillWith, FILES, layOut, VOLUMES, webWith } from './small-project.ts';
 
 export interface Shapes {
   /** Each is deployed twice: `DATA` in its volumes stands for a named volume or a bind mount, and `OUT` for its directory in the source. */
@@ -20,6 +20,7 @@ export interface Shapes {
 
 const SOURCE = '/mnt/nas';
 const DATA = { volume: 'uploads', bind: '/srv/pictures' };
+const FILL = `docker volume create shop_uploads; cp -rT /mnt/backup/files ${VOLUMES}/shop_uploads/_data; cp -rT /mnt/backup/files /srv/pictures`;
 /** This kernel may have no IPVS. */
 const DNSRR = { endpoint_mode: 'dnsrr' };
 
@@ -103,7 +104,7 @@ export async function restoreSwarm(hoster: Hoster, old: NewMachine, shapes: Shap
   await expectBackups(
     old,
     shapes,
-    `cp -r /mnt/backup/files /srv/pictures; docker volume create shop_uploads; cp /srv/pictures/* /var/lib/docker/volumes/shop_uploads/_data
+    `${FILL}
 docker swarm init; cd /srv/shop; docker stack deploy --detach --resolve-image never --compose-file compose.yml shop`,
   );
   await old.root
@@ -124,6 +125,6 @@ swarm-drill swarm backup --output /mnt/swarm.age --passphrase-file /mnt/phrase`)
   const running = `docker ps --all --format '{{.Label "com.docker.swarm.service.name"}}' | sort -u`;
   expect(await machine.root.ok(running)).toBe('shop_web');
   const commands = said.match(/^ +docker service update .*/gm) ?? [];
-  await expectBackups(machine, shapes, `cp /mnt/backup/files/* /srv/pictures\n${commands.join('\n')}`);
+  await expectBackups(machine, shapes, `${FILL}\n${commands.join('\n')}`);
   return said;
 }
