@@ -105,7 +105,7 @@ describe('a restore', needs('root'), () => {
     expect(await ok(`cd ${/\S+(?= {2}# from the backup)/.exec(said)?.[0]}; grep -r .`)).toBe(
       'compose.yml:of the backup',
     );
-    expect(await ok('git status --short | xargs')).toBe('?? 1.txt ?? 2.txt ?? reports/');
+    expect(await ok('git status --short | xargs')).toBe('?? 1.txt ?? 2.txt');
     await ok('echo newer >1.txt');
     await ok(commandsAfter(await restored('shop --set-aside'), 'old state back'));
     expect(await ok('docker exec shop-web-1 cat /media/1.txt')).toBe('newer');

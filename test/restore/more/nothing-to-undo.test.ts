@@ -126,6 +126,8 @@ until grep -qs ^Restored: /tmp/said; do kill -0 $!; sleep 0.02; done; kill -KILL
       ),
     });
     await ok(`docker swarm init; docker image rm ${SAVER} || true`);
+    // The engine creates this network a moment later.
+    await ok('until docker network inspect docker_gwbridge; do sleep 0.2; done');
     const before = await ok(`${INVENTORY}; docker secret ls -q`);
     expect(await restore('shop')).toMatchObject({
       exitCode: 64,

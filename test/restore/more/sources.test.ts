@@ -102,7 +102,7 @@ describe('a real restore', needs('root', 'restic'), () => {
         restore: { db: entry },
         expect: [{ sql: 'select count(*) from late', 'at-least': 3 }],
       });
-      expect(await machine.ann.ok(`${RESTORE} --yes`)).toContain(rows);
+      expect(await machine.ann.ok(`${RESTORE} --yes --replace-production`)).toContain(rows);
       expect(await machine.ann.ok('docker volume ls -q')).toBe('shop_db');
     });
   });

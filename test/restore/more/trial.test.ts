@@ -1,6 +1,6 @@
 // A project whose Postgres archives its WAL, restored on a spare machine while production goes on, and then in its place.
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { PGBACKREST } from '../../../src/databases/postgres/physical/pgbackrest.ts';
 import { localReference } from '../../../src/lab/image/images.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
@@ -128,10 +128,12 @@ describe('a Postgres that archives', needs('root'), () => {
   test('leaves the repository alone in a trial of a stack that loads a dump', async () => {
     const before = await repository();
     await layOut(spare, project({}, { ...OF_DUMP, compose: undefined, stack: { shop: '../compose.yml' } }));
+    onTestFinished(async () => void (await spare.root.ok('docker swarm leave --force')));
     await spare.root.ok(`docker swarm init; ${RESTORE} --yes --trial`);
     expect(await sql(spare, 'show archive_mode')).toBe('off');
-    expect(await sql(spare, 'show archive_library')).toBe('swarm-drill-trial');
-    await spare.root.ok('docker swarm leave --force');
+    expect(await sql(spare, "select setting from pg_file_settings where name = 'archive_library'")).toBe(
+      'swarm-drill-trial',
+    );
     expect(await repository()).toBe(before);
   });
 
