@@ -25,8 +25,11 @@ export function findGone<B extends Backup>(
   isDated: boolean,
 ): B | undefined {
   const last = known.at(-1);
-  return last && last.takenAt > now.takenAt && (isDated || last.backup !== now.backup) ? last : undefined;
+  return last && toSecond(last) > toSecond(now) && (isDated || last.backup !== now.backup) ? last : undefined;
 }
+
+/** tar and scp drop the fraction of a file's time, so a copy of a backup would seem older than the backup. */
+const toSecond = ({ takenAt }: Backup): number => Math.floor(Date.parse(takenAt) / 1000);
 
 /** Returns why somebody removed it, if it was on purpose. */
 export const reasonToRemove = (accepted: readonly Accepted[], of: string, gone: Backup): string | undefined =>

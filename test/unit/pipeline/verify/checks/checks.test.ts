@@ -156,7 +156,7 @@ test('names no missing file', async () => {
   const [check] = checksOfRestore(restored);
   const observed = await check?.observe();
   expect(reasonsOf(observed)).toMatchObject([
-    { code: 'restored-file-missing', params: { path: 'patients/…' } },
+    { code: 'restored-file-missing', params: { path: expect.stringMatching(/^…[\da-f]{10}\/…$/) } },
     {
       code: 'restored-files-differ',
       subject: 'uploads',
@@ -164,5 +164,5 @@ test('names no missing file', async () => {
       params: { differingFiles: 1, files: 2 },
     },
   ]);
-  expect(JSON.stringify(observed)).not.toContain('anna');
+  expect(JSON.stringify(observed)).not.toMatch(/patients|anna/);
 });
