@@ -10,7 +10,10 @@ const by =
   (input) =>
     filter(program, ['-dc', ...options], input);
 
-/** Node.js reads only the first frame of a zstd file, and `pzstd` writes many. The memory that `zstd --long=31` needs has to be allowed. */
+/**
+ * The zstd of Node.js 26.1 reads a truncated file without an error, and the output of `pzstd` as empty, so the program is used. It needs
+ * `--long=31` for a file that was written with that option.
+ */
 const COMPRESSIONS: readonly (readonly [start: RegExp, decompress: Decompress])[] = [
   // Its failure reaches the reader.
   [/^\x1f\x8b/, (input) => pipeline(input, createGunzip(), () => undefined)],
