@@ -14,7 +14,7 @@ export { namedIn, type SwarmFile } from '../pipeline/restore/swarm/file.ts';
 export { findBackup } from '../pipeline/restore/restorer/find-backup.ts';
 export { type FoundBackup, restorerOf } from '../pipeline/restore/restorer/restorer.ts';
 export { findPassedLimit } from '../pipeline/verify/checks/backup-age.ts';
-export { underTargetNames } from '../pipeline/verify/trends/other-checkout.ts';
+export { underTargetNames } from '../pipeline/verify/checks/other-checkout.ts';
 
 // 3. Find the data that the drill would not restore.
 export { openStoredDump } from '../pipeline/restore/load-dumps.ts';

@@ -128,7 +128,9 @@ describe('a Postgres that archives', needs('root'), () => {
   test('leaves the repository alone in a trial of a stack that loads a dump', async () => {
     const before = await repository();
     await layOut(spare, project({}, { ...OF_DUMP, compose: undefined, stack: { shop: '../compose.yml' } }));
-    onTestFinished(async () => void (await spare.root.ok('docker swarm leave --force')));
+    onTestFinished(async () => {
+      await spare.root.ok('docker swarm leave --force');
+    });
     await spare.root.ok(`docker swarm init; ${RESTORE} --yes --trial`);
     expect(await sql(spare, 'show archive_mode')).toBe('off');
     expect(await sql(spare, "select setting from pg_file_settings where name = 'archive_library'")).toBe(

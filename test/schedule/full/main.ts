@@ -1,6 +1,6 @@
 // `.ci/full`: runs what has no result yet, one project after the other, and prints the summary.
 import { join } from 'node:path';
-import { Command } from 'commander';
+import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { ROOT } from '../../support/program.ts';
@@ -11,15 +11,19 @@ import { summarise } from './summary.ts';
 
 const RESULTS = join(ROOT, 'reports/full-run.jsonl');
 
-const program = new Command('.ci/full')
-  .description(
-    `Runs every file of tests that has no result for this revision in reports/full-run.jsonl. Delete that file to start again.`,
-  )
-  .argument('[area...]', 'only files whose path or project contains one of these words, such as "restore"')
-  .option('--repair', 'run only what has failed or has never run, whatever the revision')
-  .option('--summary', 'only print the results so far')
-  .parse();
-const { repair, summary } = program.opts<{ repair?: true; summary?: true }>();
+const USAGE = `Usage: .ci/full [--repair | --summary] [area...]
+
+Runs every file of tests that has no result for this revision in reports/full-run.jsonl. Delete that file to start again.
+
+  area       only files whose path or project contains one of these words, such as "restore"
+  --repair   run only what has failed or has never run, whatever the revision
+  --summary  only print the results so far`;
+
+const FLAG = { type: 'boolean' } as const;
+const {
+  values: { repair, summary, help },
+  positionals: areas,
+} = parseArgs({ options: { repair: FLAG, summary: FLAG, help: FLAG }, allowPositionals: true });
 
 async function readRevision(): Promise<string> {
   const git = async (...args: string[]): Promise<string> => (await execa('git', args, { cwd: ROOT })).stdout;
@@ -57,9 +61,11 @@ async function runPart({ project, names, commands }: Part, revision: string): Pr
       });
 }
 
-const parts = listParts(PROJECTS, ROOT, program.args);
-if (parts.length === 0)
-  program.error(`.ci/full: no file or project matches ${program.args.join(', ')}`, { exitCode: 64 });
+const parts = listParts(PROJECTS, ROOT, areas);
+if (help || parts.length === 0) {
+  console.log(help ? USAGE : `.ci/full: no file or project matches ${areas.join(', ')}`);
+  process.exit(help ? 0 : 64);
+}
 const revision = await readRevision();
 const left = summary
   ? []

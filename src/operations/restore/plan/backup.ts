@@ -1,6 +1,8 @@
 // What the plan says of the backup: which one it is, how old, and what drills have found in it.
 import { findPassedLimit, type StoredTarget, underTargetNames } from '../../../drill-kinds/real-restore.ts';
 import { contentsFile, readContents } from '../../../pipeline/verify/trends/remembered.ts';
+import { shownName } from '../../../pipeline/verify/trends/directory-names.ts';
+import { recallDirectories } from '../../../support/redaction/kept-directories.ts';
 import { collectDrills } from '../../../records/history/drill-history.ts';
 import { readHistory } from '../../../records/history/history.ts';
 import { type Occurrence, readReport } from '../../../records/history/past-run.ts';
@@ -58,6 +60,7 @@ export const describeDrills = (job: Job, reports: string): Promise<Row[]> =>
   ]);
 
 async function readDrills({ name, found, stacks }: Job, reports: string): Promise<Row[]> {
+  await recallDirectories();
   const { last, recoveries = [] } =
     collectDrills(await readHistory(reports), 1).find(({ drill }) => drill === name) ?? {};
   const counted = underTargetNames(await readContents(contentsFile(reports, name)), found.stored, stacks);
@@ -76,7 +79,7 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
     );
     const { losses: lost = [], takenAt = '' } = nights.at(-1) ?? {};
     if (lost.length === 0 || (good !== undefined && good >= takenAt)) return [];
-    const what = lost.map((one) => one.name).join(', ');
+    const what = lost.map((one) => shownName({ of: target.name, kind: one.kind }, one.name)).join(', ');
     const whole = good ?? nights.findLast((night) => !night.losses?.length)?.takenAt;
     return note(
       target.name,

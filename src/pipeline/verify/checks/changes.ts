@@ -9,7 +9,7 @@ import { rememberWithoutNames, revealNames } from '../trends/directory-names.ts'
 import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
 import type { Production } from '../trends/production.ts';
 import { contentsFile, readContents, type Remembered } from '../trends/remembered.ts';
-import { underTargetNames } from '../trends/other-checkout.ts';
+import { underTargetNames } from './other-checkout.ts';
 import { totalsOf } from '../trends/totals.ts';
 import { found as foundChange } from '../trends/wording/changes.ts';
 import { DOES_NOT_PROVE, found, nameOfCheck } from '../trends/wording/comparison.ts';

@@ -2,7 +2,7 @@
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { ownWordsOf } from '../../../project/compose/own-words.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
-import type { Remembered } from './remembered.ts';
+import type { Remembered } from '../trends/remembered.ts';
 
 /** Returns the history of each target, under the name that the target has here. */
 export function underTargetNames(
