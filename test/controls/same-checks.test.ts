@@ -36,6 +36,8 @@ interface Backup {
   readonly then?: string;
   /** The kinds of checks that have to object. */
   readonly findings: Readonly<Record<string, CheckResult['result']>>;
+  /** Set if only the earlier dump shows its loss. `restore` never loads that. */
+  readonly needsEarlierDump?: true;
   readonly result: string;
 }
 
@@ -49,6 +51,7 @@ const BACKUPS: Readonly<Record<string, Backup>> = {
     },
     then: 'touch -d yesterday shop-1.sql; chown 0:0 uploads/*; chmod 600 uploads/*',
     findings: { 'files-whole': 'fail', 'rows-find-files': 'fail', 'file-access': 'fail', 'has-all': 'fail' },
+    needsEarlierDump: true,
     result: 'check-failed',
   },
   truncated: { files: uploads('txt', ''), findings: { 'places-have-data': 'unproven' }, result: 'unproven' },
@@ -166,31 +169,48 @@ describe('one table of checks', needs('root'), () => {
     (['yaml', 'typescript', 'restore'] as const).map((runner) => ({ name, runner, ...backup })),
   );
 
-  test.for(cases)('the backup $name, through $runner', ({ name, runner, findings, result }) => {
-    const { verdict, reason, checks } = outcomeOf(name, runner);
-    const inYaml = outcomeOf(name, 'yaml');
-    expect(verdict, reason).toBe(VERDICTS[result]);
-    const rows = CHECKS.filter((row) => exemptionOf(row, runner) === undefined);
-    if (runner === 'typescript' && rows.some(({ kind, stage }) => stage === 'arrival' && kind in findings)) {
-      expect(reason).toBe(`restore failed: ${inYaml.reason}`);
-      return;
-    }
+  test.for(cases)(
+    'the backup $name, through $runner',
+    ({ name, runner, findings, result, needsEarlierDump }) => {
+      const { verdict, reason, checks } = outcomeOf(name, runner);
+      const inYaml = outcomeOf(name, 'yaml');
+      expect(verdict, reason).toBe(VERDICTS[result]);
+      const isUnseen = (kind: string | undefined) =>
+        runner === 'restore' && needsEarlierDump && kind === 'has-all';
+      const rows = CHECKS.filter((row) => exemptionOf(row, runner) === undefined && !isUnseen(row.kind));
+      for (const one of checks.filter(({ kind, subject }) => isUnseen(kind) && subject === 'db'))
+        expect(one.notChecked).toBe(true);
+      if (
+        runner === 'typescript' &&
+        rows.some(({ kind, stage }) => stage === 'arrival' && kind in findings)
+      ) {
+        expect(reason).toBe(`restore failed: ${inYaml.reason}`);
+        return;
+      }
 
-    const objections = checks.filter(
-      (one) => one.result === 'fail' || (one.result === 'unproven' && one.required),
-    );
-    expect(Object.fromEntries(objections.map((one) => [one.kind, one.result]))).toEqual(
-      Object.fromEntries(Object.entries(findings).filter(([kind]) => rows.some((row) => row.kind === kind))),
-    );
-    // The machine of the restore has another key for digests.
-    const summarise = (all: readonly CheckResult[], among: typeof CHECKS) =>
-      all
-        .filter(({ kind }) => among.some((row) => row.kind === kind))
-        .map(
-          (one) =>
-            `${withoutDigests(one.name)}: ${one.notChecked ? 'not checked' : one.result} ${one.differences.join('; ')}`,
-        )
-        .sort();
-    expect(summarise(checks, CHECKS)).toEqual(summarise(inYaml.checks, rows));
-  });
+      const objections = checks.filter(
+        (one) => one.result === 'fail' || (one.result === 'unproven' && one.required),
+      );
+      expect(Object.fromEntries(objections.map((one) => [one.kind, one.result]))).toEqual(
+        Object.fromEntries(
+          Object.entries(findings).filter(([kind]) => rows.some((row) => row.kind === kind)),
+        ),
+      );
+      // The machine of the restore has another key for digests.
+      const summarise = (all: readonly CheckResult[], among: typeof CHECKS) =>
+        all
+          .filter(({ kind }) => among.some((row) => row.kind === kind))
+          .map(
+            (one) =>
+              `${withoutDigests(one.name)}: ${one.notChecked ? 'not checked' : one.result} ${one.differences.join('; ')}`,
+          )
+          .sort();
+      expect(
+        summarise(
+          checks,
+          CHECKS.filter(({ kind }) => !isUnseen(kind)),
+        ),
+      ).toEqual(summarise(inYaml.checks, rows));
+    },
+  );
 });
