@@ -9,6 +9,7 @@ import { labFailure, reasonOf } from '../../../support/errors.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
 import { type Archiver, listArchivers, purposeOf, STATE_PURPOSE } from '../plan/archiving.ts';
+import { allServices } from '../plan/job.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { OwnStart, RealDeployment } from './real-deployment.ts';
 
@@ -70,8 +71,7 @@ export function guardArchiving(plan: Plan, deployment: RealDeployment, session: 
 
 /** Whether it is one of these services, or Compose starts it before one of them. */
 const startsWith = ({ job }: Plan, { service: { fullName } }: Archiver, names: readonly string[]): boolean =>
-  job.stacks
-    .flatMap(({ services }) => services)
+  allServices(job)
     .filter((one) => names.includes(one.fullName))
     .flatMap((one) => [one, ...(one.inProject?.startsAfter ?? [])])
     .some((one) => one.fullName === fullName);

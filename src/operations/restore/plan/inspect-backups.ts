@@ -5,17 +5,17 @@ import { readMounted } from '../../../project/sidecars/mounted-files.ts';
 import { readEntry } from '../../../sources/read-entry.ts';
 import type { StoredItem } from '../../../sources/store.ts';
 import { DrillError, reasonOf } from '../../../support/errors.ts';
-import type { Job } from './job.ts';
+import { type Job, stackOf } from './job.ts';
 import { note, type Row, stop } from './row.ts';
 
 /** A backup that can't be read from here gets a note: its tool asks the same again, before any service starts. */
-export async function inspectBackups({ found, stacks }: Job): Promise<Row[]> {
+export async function inspectBackups(job: Job): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const { target, item } of found.stored) {
+  for (const { target, item } of job.found.stored) {
     if (target.kind !== 'load' || isTyped(target.by) || !target.by.inspect) continue;
     try {
       const folder = item.asFolder ? await item.asFolder() : item;
-      await target.by.inspect(openBackup(target, folder, stacks));
+      await target.by.inspect(openBackup(target, folder, job));
     } catch (error) {
       rows.push(
         error instanceof DrillError && ['usage', 'stray-timeline'].includes(error.code)
@@ -31,19 +31,14 @@ export async function inspectBackups({ found, stacks }: Job): Promise<Row[]> {
   return rows;
 }
 
-function openBackup(
-  { service, into, timeline }: LoadTarget,
-  item: StoredItem,
-  stacks: Job['stacks'],
-): StoredBackup {
-  const stack = stacks.find(({ services }) => services.includes(service));
+function openBackup({ service, into, timeline }: LoadTarget, item: StoredItem, job: Job): StoredBackup {
   return {
     service,
     into,
     timeline,
     path: item.path,
     entries: item.entries,
-    readMounted: (path) => stack && readMounted(path, service, stack),
+    readMounted: (path) => readMounted(path, service, stackOf(service, job)),
     read: (path) => readEntry(item, path),
   };
 }
