@@ -1,5 +1,5 @@
 // Makes the projects of vitest from the table of test/schedule/projects.ts.
-// Node.js loads the modules itself, as in the program: a test that imports a source gets its file in dist/.
+// Node.js loads the modules itself, as in the program.
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { ResultReporter } from './test/schedule/full/reporter.ts';
 import { pathWithGnuTar } from './test/schedule/gnu-tar.ts';
@@ -36,7 +36,7 @@ const optionsOf = (name: string, tests: Tests): Options => ({
   },
   testTimeout: (tests.limit ?? HANG_LIMIT) * 1000,
   hookTimeout: (tests.limit ? tests.limit * 3 : HANG_LIMIT) * 1000,
-  ...(tests.lab && { globalSetup: `test/support/${tests.lab}.ts` }),
+  ...(tests.sharesLab && { globalSetup: 'test/support/shared-lab.ts' }),
   ...(tests.sharesModules && SHARING),
   env: tests.env ?? {},
 });

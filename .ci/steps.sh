@@ -50,7 +50,7 @@ run_scheduled() {
   local steps name command words
   # A fresh clone has to install its dependencies first.
   node src/cli/start.mjs --version >/dev/null
-  steps=$(node --import ./test/support/typescript/register.mjs test/schedule/print-steps.ts "$1")
+  steps=$(node test/schedule/print-steps.ts "$1")
   while IFS=$'\t' read -r -u 3 name command; do
     read -r -a words <<<"$command"
     step "$name" timeout --kill-after=60 "$STEP_LIMIT" "${words[@]}" 3<&-

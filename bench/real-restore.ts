@@ -1,5 +1,6 @@
 // `swarm-drill restore` on a new machine, in turns with a script of `restic restore` and `psql`. `GIB=n` is the size: three quarters are files,
 // and one is a dump. `AGAINST=<commit>` compares with the restore of that commit instead.
+import { existsSync } from 'node:fs';
 import { runProgram } from '../src/support/program/command.ts';
 import { monotonic } from '../src/support/clock.ts';
 import { dumpEnd, dumpHead } from '../test/own-backup/support/dump.ts';
@@ -23,7 +24,7 @@ const MIB = Number(process.env['GIB'] ?? 2) * 1024;
 /** Of 200 bytes each. */
 const ROWS = Math.round(((MIB / 4) * 2 ** 20) / 200);
 
-const PROGRAM = '/mnt/program/dist/cli/main.js';
+const PROGRAM = '/mnt/program/src/cli/main.ts';
 
 const WRITE = `head -c ${Math.round(MIB * 0.75)}M /dev/urandom | split -b 500k -a 5 - production/uploads/
 {
@@ -73,13 +74,15 @@ export async function realRestore(): Promise<void> {
 /** @param other the work tree of the other commit */
 async function compareWith(other: string, hoster: Hoster, machine: NewMachine): Promise<void> {
   await runProgram('node', ['src/cli/start.mjs', '--version'], { cwd: other });
-  for (const name of ['package.json', 'dist', 'node_modules'])
+  // Up to 0.5.0, a clone compiled its sources.
+  const main = existsSync(`${other}/dist`) ? 'dist/cli/main.js' : 'src/cli/main.ts';
+  for (const name of ['package.json', main.replace(/\/.*/, ''), 'node_modules'])
     await hoster.link(`${other}/${name}`, `other/${name}`);
   const restoreWith = (program: string): Promise<number> =>
     time(
       machine,
       machine.root,
-      `cd /srv/shop; /mnt/node /mnt/${program}/dist/cli/main.js restore shop --yes`,
+      `cd /srv/shop; /mnt/node ${program === 'other' ? `/mnt/other/${main}` : PROGRAM} restore shop --yes`,
     );
   const ratios: number[] = [];
   for (let turn = 1; turn <= turns; turn++) {

@@ -20,3 +20,12 @@ export function requireNode() {
       'what to do: Install a current Node.js from https://nodejs.org.',
   );
 }
+
+/** Some distributions build Node.js without it. @throws {StartError} */
+export function requireTypeStripping() {
+  if (process.features.typescript) return;
+  throw new StartError(
+    `${process.execPath} cannot run TypeScript files, which a clone of swarm-drill needs\n` +
+      'what to do: Remove --no-strip-types from NODE_OPTIONS, or install Node.js from https://nodejs.org.',
+  );
+}

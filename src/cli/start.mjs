@@ -1,13 +1,13 @@
 #!/usr/bin/env node
-// The entry point. In a clone it installs the dependencies and compiles the sources, which npm has done for an installed package. Then it
-// runs main.ts. Plain JavaScript, so that an old Node.js can say that it is too old.
+// The entry point. In a clone it installs the dependencies, which npm has done for an installed package. Then it runs
+// main.ts, or in a package the file compiled from it. Plain JavaScript, so that an old Node.js can say that it is too old.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { completeSearchPath } from '../support/program/search-path.mjs';
-import { requireNode, StartError } from './start-error.mjs';
+import { requireNode, requireTypeStripping, StartError } from './start-error.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const isClone = existsSync(join(root, 'src'));
@@ -20,7 +20,7 @@ process.once('exit', () => ended.abort());
 try {
   requireNode();
   const args = process.argv.slice(2);
-  await (isClone ? startClone(args) : runMain(new URL('..', import.meta.url)));
+  await (isClone ? startClone(args) : runMain());
 } catch (error) {
   if (!(error instanceof StartError)) throw error;
   console.error(`swarm-drill: ${error.message}`);
@@ -31,23 +31,22 @@ try {
 
 /** @param {string[]} args */
 async function startClone(args) {
-  const [{ installDependencies }, { makeBase }, { updateDist }] = await Promise.all([
+  requireTypeStripping();
+  const [{ installDependencies }, { makeBase }] = await Promise.all([
     import('./install.mjs'),
     import('./head-start.mjs'),
-    import('./update-dist.mjs'),
   ]);
   await installDependencies(root, () => makeBase(args, ended.signal));
   // Linters have to run on sources with mistakes, too.
-  await (args[0] === 'exec' ? exec(args.slice(1)) : runMain(await updateDist()));
+  await (args[0] === 'exec' ? exec(args.slice(1)) : runMain());
 }
 
-/** @param {URL} dist */
-async function runMain(dist) {
+async function runMain() {
   // Node.js keeps what it has compiled: that is most of the time of a start. The variable is for the processes of drills.
   const kept = join(modules, '.cache', 'swarm-drill');
   module.enableCompileCache(kept);
   process.env['NODE_COMPILE_CACHE'] ??= kept;
-  await import(new URL('cli/main.js', dist).href);
+  await import('./main.ts');
 }
 
 /** Runs a program of node_modules/.bin, and passes on signals and its exit code. @param {string[]} words */

@@ -1,5 +1,5 @@
 // One holder at a time between processes, released by the kernel when the holder dies, however it dies.
-// Plain JavaScript without dependencies: start.mjs needs it before anything is installed or compiled.
+// Plain JavaScript without dependencies: start.mjs needs it before anything is installed.
 import { createHash } from 'node:crypto';
 import { readdir, readFile, unlink } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';

@@ -1,6 +1,6 @@
 // Where this program is, whose drills it runs, and how a person reaches its commands and pages from the working directory.
-import { existsSync, realpathSync } from 'node:fs';
-import { basename, delimiter, dirname, join, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, delimiter, dirname, extname, join, relative } from 'node:path';
 import { commandLine } from './program/shell.ts';
 
 declare const BUNDLED_VERSION: string;
@@ -12,12 +12,7 @@ export const bundledVersion = typeof BUNDLED_VERSION === 'string' ? BUNDLED_VERS
 export const STARTED = process.argv[1] ?? '';
 
 /** The directory of this program: it has package.json and docs/, unless the program is one file. */
-export const PACKAGE = bundledVersion === undefined ? findPackage() : dirname(STARTED);
-
-/** A clone that can't be written runs from the cache, where package.json is a link to its own. */
-function findPackage(): string {
-  return dirname(realpathSync(join(import.meta.dirname, '../../package.json')));
-}
+export const PACKAGE = bundledVersion === undefined ? join(import.meta.dirname, '../..') : dirname(STARTED);
 
 /** A clone of the repository has sources, drills and tests. An installed package has only dist/. */
 export const isClone = bundledVersion === undefined && existsSync(join(PACKAGE, 'src'));
@@ -80,6 +75,6 @@ export function asReachedHere(text: string): string {
   );
 }
 
-/** Returns the compiled file of a module next to the calling one, for a process of its own. */
-export const siblingModule = ({ dirname: directory }: ImportMeta, name: string): string =>
-  join(directory, `${name}.js`);
+/** Returns the file of a module next to the calling one, for a process of its own: a source in a clone, and a compiled file in a package. */
+export const siblingModule = ({ dirname: directory, filename }: ImportMeta, name: string): string =>
+  join(directory, name + extname(filename));

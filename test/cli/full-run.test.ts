@@ -26,7 +26,7 @@ test('an area selects files by their path, and projects by their name', () => {
   expect(names).toEqual(
     expect.arrayContaining([
       'test/restore/project.test.ts',
-      'test/cli/restore-forecast.test.ts',
+      'test/cli/more/restore-forecast.test.ts',
       'smoke-drills',
     ]),
   );

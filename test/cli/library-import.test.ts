@@ -37,7 +37,7 @@ async function changedBy(imports: string): Promise<unknown> {
 const OF_LIBRARIES = ['__zod_globalConfig', '__zod_globalRegistry'];
 
 test('importing it changes no global of JavaScript, no module of Node.js and no listener', async () => {
-  const imports = ['', '/workload', '/vitest'].map((entry) => `await import('swarm-drill${entry}');`);
+  const imports = ['index', 'workload', 'vitest'].map((entry) => `await import('./src/${entry}.ts');`);
   expect(await changedBy(imports.join('\n'))).toEqual(OF_LIBRARIES.map((name) => `globalThis.${name}`));
 });
 

@@ -53,23 +53,21 @@ test('--help lists each command under a task, with init and run first', async ()
 
 test('--help loads no command and no large library', async () => {
   const loaded = await loadedBy('--help');
-  expect(loaded).toContain('dist/cli/main.js');
-  expect(matching(loaded, /^dist\/cli\/commands\/|^node_modules\/(?:zod|yaml|execa|dockerode)\//)).toEqual(
-    [],
-  );
+  expect(loaded).toContain('src/cli/main.ts');
+  expect(matching(loaded, /^src\/cli\/commands\/|^node_modules\/(?:zod|yaml|execa|dockerode)\//)).toEqual([]);
 });
 
 test('`help` loads the command that it is asked about, and no other', async () => {
   const loaded = await loadedBy('help', 'status');
-  expect(matching(loaded, /^dist\/cli\/commands\/(?:status|run|validate)\.js$/)).toEqual([
-    'dist/cli/commands/status.js',
+  expect(matching(loaded, /^src\/cli\/commands\/(?:status|run|validate)\.ts$/)).toEqual([
+    'src/cli/commands/status.ts',
   ]);
 });
 
 test('validate loads nothing that writes reports, starts containers or compiles TypeScript for a drill in YAML', async () => {
   await execa(process.execPath, [MAIN, 'init', '--example'], { cwd: project });
   const loaded = await loadedBy('validate', 'example');
-  expect(loaded).toContain('dist/cli/commands/validate.js');
+  expect(loaded).toContain('src/cli/commands/validate.ts');
   expect(
     matching(
       loaded,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { execa } from 'execa';
 
 test('a command ends when all of its output was read', async () => {
-  const module = JSON.stringify(new URL('../../dist/cli/command-line.js', import.meta.url).href);
+  const module = JSON.stringify(new URL('../../src/cli/command-line.ts', import.meta.url).href);
   const program = `
     const { runCommandLine } = await import(${module});
     const { Command } = await import('commander');

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { listParts } from '../schedule/full/select.ts';
 import { patternsOf, PROJECTS, TIMES } from '../schedule/projects.ts';
-import { RARELY } from '../schedule/rarely.ts';
 import { stepsAt } from '../schedule/steps.ts';
-import { ROOT, swarmDrill, WITH_SOURCES } from '../support/program.ts';
+import { ROOT, swarmDrill } from '../support/program.ts';
 
 /** Returns the files of tests below `cwd` that no project has. */
 async function findUnscheduled(cwd: string): Promise<string[]> {
@@ -39,18 +39,22 @@ test('every file of tests belongs to a project', async () => {
   expect(await findUnscheduled(ROOT)).toEqual([]);
   const added = {
     'test/new/one.test.ts': '',
-    'test/stores/new/two.test.ts': '',
+    'test/cli/new/two.test.ts': '',
     'test/unit/three.test.ts': '',
   };
   expect(await findUnscheduled(await folderWith(added))).toEqual([
+    'test/cli/new/two.test.ts',
     'test/new/one.test.ts',
-    'test/stores/new/two.test.ts',
   ]);
+});
+
+test('no file of tests belongs to two projects', () => {
+  const names = listParts(PROJECTS, ROOT, []).flatMap((part) => part.names);
+  expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
 });
 
 test('every pattern of the table finds a file', async () => {
   const patterns = Object.values(PROJECTS).flatMap((project) => ('files' in project ? project.files : []));
-  expect(patterns).toEqual(expect.arrayContaining(Object.keys(RARELY)));
   for (const pattern of patterns)
     expect(globSync(`test/${pattern}.test.ts`, { cwd: ROOT }), pattern).not.toEqual([]);
 });
@@ -67,7 +71,7 @@ test('every built-in drill has a tag that a step runs', async () => {
 });
 
 test('the scripts are refused a time that the table does not have', async () => {
-  const args = [...WITH_SOURCES, 'test/schedule/print-steps.ts', 'chnage'];
+  const args = ['test/schedule/print-steps.ts', 'chnage'];
   expect(await execa(process.execPath, args, { cwd: ROOT, reject: false })).toMatchObject({
     exitCode: 64,
     stdout: '',

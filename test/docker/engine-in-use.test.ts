@@ -123,14 +123,14 @@ describe(
       const { sharedObjects } = process.report.getReport() as { sharedObjects: string[] };
       for (const library of sharedObjects.filter((path) => path.includes('libatomic')))
         await docker('cp', '--follow-link', library, `job:${library.replace(/^\/lib/, '/usr/lib')}`);
-      for (const name of ['package.json', 'dist', 'node_modules'])
+      for (const name of ['package.json', 'src', 'node_modules'])
         await docker('cp', join(CLONE, name), 'job:/opt');
       const inside = await docker(
         'exec',
         'job',
         'sh',
         '-c',
-        '/node /opt/dist/cli/main.js doctor --offline || true',
+        '/node /opt/src/cli/main.ts doctor --offline || true',
       );
       expect(inside.stdout).toMatch(/ok +Docker engine: [^\n]* at unix:\/\/\/var\/run\/docker.sock\n/);
       expect((await host.swarmDrill(['doctor'])).stdout).toContain('it has the container "job"');

@@ -22,7 +22,7 @@ let program: ReturnType<typeof startProgram>;
 let ended: boolean;
 
 const startProgram = () =>
-  execa(process.execPath, ['dist/cli/main.js', 'run', DRILL, '--no-check', '--reports', reports], {
+  execa(process.execPath, ['src/cli/main.ts', 'run', DRILL, '--no-check', '--reports', reports], {
     cwd: ROOT,
     reject: false,
   });

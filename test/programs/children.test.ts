@@ -8,7 +8,7 @@ test(
   'a program that a child has started ends with this process, even if it ignores TERM',
   needs('Linux'),
   async () => {
-    const code = `const { runProgram } = await import('${new URL('../../dist/support/program/command.js', import.meta.url).href}');
+    const code = `const { runProgram } = await import('${new URL('../../src/support/program/command.ts', import.meta.url).href}');
     await runProgram('sh', ['-c', 'trap "" TERM; sleep 60 & echo $! >&2; wait'], { hasChildren: true, isHopeless: console.log });`;
     const running = execa(process.execPath, ['--input-type=module', '-e', code], { reject: false });
     const pid = Number(await once(running.stdout, 'data'));

@@ -66,7 +66,7 @@ const inContainer = (code: string) =>
     '--eval',
     code,
   ]);
-const imported = (module: string): string => `(await import(${JSON.stringify(join(ROOT, 'dist', module))}))`;
+const imported = (module: string): string => `(await import(${JSON.stringify(join(ROOT, 'src', module))}))`;
 
 test(
   'a sweep in another container spares the files of a run for a day',
@@ -79,9 +79,9 @@ test(
     await mkdir(cache, { recursive: true });
     await writeFile(temporary, '');
     const sweep = async (): Promise<number> => {
-      await inContainer(`await ${imported('lab/embedded-homes.js')}.sweepEmbedded({ all: true });
-await ${imported('sources/cache.js')}.sweepStoreCaches();
-await ${imported('operations/manifest/output.js')}.removeTemporaryFiles(${JSON.stringify(output)});`);
+      await inContainer(`await ${imported('lab/embedded-homes.ts')}.sweepEmbedded({ all: true });
+await ${imported('sources/cache.ts')}.sweepStoreCaches();
+await ${imported('operations/manifest/output.ts')}.removeTemporaryFiles(${JSON.stringify(output)});`);
       const left = (await readdir(directory, { recursive: true })).map((name) => join(directory, name));
       return [lab, cache, temporary].filter((path) => left.includes(path)).length;
     };
@@ -97,7 +97,7 @@ test(
   needs('root'),
   async () => {
     const entry = { event: 'removed', run: 'one', directory: 'one', statement: null, reason: 'too old' };
-    const append = `const { appendEntry } = await import(${JSON.stringify(join(ROOT, 'dist/records/evidence/ledger/append.js'))});
+    const append = `const { appendEntry } = await import(${JSON.stringify(join(ROOT, 'src/records/evidence/ledger/append.ts'))});
     const [reports, entry, at] = process.argv.slice(1);
     await new Promise((done) => setTimeout(done, at - Date.now()));
     for (let turn = 0; turn < 40; turn++) await appendEntry(reports, JSON.parse(entry));`;

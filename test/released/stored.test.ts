@@ -124,7 +124,7 @@ const verify = (target: string, at: string, ...options: string[]): Promise<Progr
 const json = ({ stdout }: ProgramResult): unknown => JSON.parse(stdout);
 
 describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs }) => {
-  // Each change verifies all that each release stored, and does everything else with the last one. Nights do everything with each.
+  // Each change verifies all that each release stored, and does everything else with the last one. `.ci/full` does everything with each.
   const isThorough = commit === RELEASES.at(-1)?.commit || process.env['SWARM_DRILL_RELEASES'] === 'all';
   beforeEach(async () => {
     project = await openReleasedProject(commit);

@@ -14,7 +14,6 @@ export function stepsAt(time: Time): Step[] {
 }
 
 export function stepsOf(name: string, project: Project): Step[] {
-  if ('bench' in project) return [{ name, command: `npm run bench -- ${project.bench}` }];
   if ('tag' in project)
     return [
       { name, command: `npm run drill -- --tag ${project.tag}` },

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 
 export const ROOT = join(import.meta.dirname, '../..');
-export const MAIN = join(ROOT, 'dist/cli/main.js');
-/** Arguments of Node.js for a script that is in TypeScript, or imports sources. */
+export const MAIN = join(ROOT, 'src/cli/main.ts');
+/** Arguments of Node.js for a script that imports built-in drills, fixtures, or `swarm-drill` by its name. */
 export const WITH_SOURCES = ['--import', join(ROOT, 'test/support/typescript/register.mjs')];
 
 export interface ProgramResult {

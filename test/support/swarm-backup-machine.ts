@@ -89,7 +89,7 @@ export async function openMachine(drill: string): Promise<Machine> {
     sh,
     ok,
     async swarm(args) {
-      const output = await sh(`/opt/node /opt/dist/cli/main.js swarm ${args} --json`);
+      const output = await sh(`/opt/node /opt/src/cli/main.ts swarm ${args} --json`);
       return {
         ...output,
         json: output.stdout === '' ? {} : (JSON.parse(output.stdout) as Record<string, unknown>),
@@ -110,7 +110,6 @@ function projectAsTar(): Readable {
       ROOT,
       'package.json',
       'src',
-      'dist',
       'fixtures',
       'node_modules',
     ],

@@ -24,7 +24,7 @@ export const linesIn = (stack = ''): Line[] =>
 
 export const isOfLibrary = ({ path }: Line): boolean => path.includes('/node_modules/');
 
-/** With `--enable-source-maps`, a stack names src/ instead of dist/. */
+/** With `--enable-source-maps`, a stack of the package names src/ instead of dist/. */
 const PROGRAM = ['../..', '../../../src/'].map((folder) => fileURLToPath(new URL(folder, import.meta.url)));
 
 export const isOwnCode = (line: Line): boolean =>

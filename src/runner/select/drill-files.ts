@@ -199,11 +199,17 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
   return [{ ...drill, mistake }];
 }
 
+const LOADERS = [
+  'node:internal',
+  '/node_modules/jiti/',
+  ...['../../cli/', '../'].map((directory) => new URL(directory, import.meta.url).href),
+];
+
 /** Removes the lines of a stack trace that are about how Node.js and this program load files. */
 const withoutLoader = (trace: string): string =>
   trace
     .split('\n')
-    .filter((line) => !/^ +at .*(node:internal|\/node_modules\/jiti\/|\/dist\/(cli|runner)\/)/.test(line))
+    .filter((line) => !(/^ +at /.test(line) && LOADERS.some((place) => line.includes(place))))
     .join('\n');
 
 const noSuchFile = (path: string): Error =>

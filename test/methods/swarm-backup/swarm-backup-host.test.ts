@@ -147,7 +147,7 @@ describe('does not stop the engine, and refuses', () => {
 
   test('a user who is not root', async () => {
     const asNobody = await machine.sh(
-      'setpriv --reuid 65534 /opt/node /opt/dist/cli/main.js swarm backup --output /tmp/x.age --passphrase-fd 0',
+      'setpriv --reuid 65534 /opt/node /opt/src/cli/main.ts swarm backup --output /tmp/x.age --passphrase-fd 0',
       phrase,
     );
     expect(asNobody).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Run this as root') });
@@ -317,7 +317,7 @@ test('waits until no process has the directory open when the stop command return
 
 test('reads the passphrase from a descriptor, through the launcher too', async () => {
   const passing = '--passphrase-fd 0 --overwrite --output /root/fd.age';
-  const direct = await machine.sh(`/opt/node /opt/dist/cli/main.js swarm backup ${passing}`, `${phrase}\n`);
+  const direct = await machine.sh(`/opt/node /opt/src/cli/main.ts swarm backup ${passing}`, `${phrase}\n`);
   expect(direct.exitCode, direct.stderr).toBe(0);
   const { exitCode, json } = await machine.swarm(
     'restore --input /root/fd.age --passphrase-fd 5 --yes 5</root/phrase',
@@ -369,7 +369,7 @@ test('prints what the guide shows for a backup, and for a restore on a new machi
   );
   const type = async (args: string, expectedCode = 0): Promise<string> => {
     const { exitCode, stdout } = await machine.sh(
-      `cd /root; /opt/node /opt/dist/cli/main.js swarm ${args} 2>&1`,
+      `cd /root; /opt/node /opt/src/cli/main.ts swarm ${args} 2>&1`,
     );
     expect(exitCode, stdout).toBe(expectedCode);
     return stdout;

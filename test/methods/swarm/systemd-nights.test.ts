@@ -12,7 +12,7 @@ import { type Machine, openMachine } from '../../support/swarm-backup-machine.ts
 const LEDGER = '/var/lib/swarm-drill/reports/ledger.jsonl';
 const NIGHTLY = 'swarm-drill@nightly.service';
 /** The machine has no npm: the program is started with the Node.js that was copied there. */
-const PROGRAM = '/opt/node /opt/dist/cli/main.js';
+const PROGRAM = '/opt/node /opt/src/cli/main.ts';
 
 let machine: Machine;
 beforeAll(async () => {

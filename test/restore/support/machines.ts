@@ -38,7 +38,8 @@ const RECIPE: ImageRecipe = {
   },
 };
 
-const PROGRAM = '#!/bin/sh\nexec /mnt/node /mnt/program/dist/cli/main.js "$@"\n';
+const PROGRAM =
+  '#!/bin/sh\nNODE_COMPILE_CACHE=/var/tmp/compiled-$(id -u) exec /mnt/node /mnt/program/src/cli/main.ts "$@"\n';
 
 const SET_UP = `useradd --create-home --uid 4242 --groups docker --password '*' ann
 install /mnt/swarm-drill /usr/local/bin/
@@ -109,7 +110,7 @@ export class Hoster implements AsyncDisposable {
     await Promise.all([
       ensureImage(engine, RECIPE, 'debian'),
       hoster.link(process.execPath, 'node'),
-      ...['package.json', 'dist', 'docs', 'node_modules'].map((name) =>
+      ...['package.json', 'src', 'docs', 'node_modules'].map((name) =>
         hoster.link(join(ROOT, name), `program/${name}`),
       ),
       // Root would build them from Debian's packages.

@@ -6,9 +6,9 @@ import { latestOf, type Result } from './results.ts';
 
 export interface Part {
   readonly project: string;
-  /** Its files of tests; for drills and benchmarks, the name of the project. */
+  /** Its files of tests; for drills, the name of the project. */
   readonly names: readonly string[];
-  /** For drills and benchmarks: the commands that must all succeed. */
+  /** For drills: the commands that must all succeed. */
   readonly commands?: readonly string[];
 }
 

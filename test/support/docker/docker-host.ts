@@ -157,7 +157,7 @@ export class DockerHost implements AsyncDisposable {
     const socket = join(this.#place, 'socket');
     const membership = groups === 'none' ? '--clear-groups' : `--groups=${this.#group}`;
     const account = isRoot ? [] : [`--reuid=${USER}`, `--regid=${USER}`, membership];
-    const program = ['env', `PATH=${programs}`, process.execPath, join(CLONE, 'dist/cli/main.js'), ...args];
+    const program = ['env', `PATH=${programs}`, process.execPath, join(CLONE, 'src/cli/main.ts'), ...args];
     const command = typed === undefined ? program : ['script', '-qec', commandLine(program), '/dev/null'];
     return execa(
       'unshare',

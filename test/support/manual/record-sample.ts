@@ -1,6 +1,6 @@
 // Records `reports/sample`, `docs/pictures` and the first output in the README. It needs a lab, restic and Chromium:
 //   node --import ./test/support/typescript/register.mjs test/support/manual/record-sample.ts
-//   UPDATE_SAMPLE=1 npm test -- --project unit --project pages sample pictures
+//   UPDATE_SAMPLE=1 npm test -- --project unit --project thorough sample pictures
 // In the shop of the manual, last night's backup lacks a table and most pictures. One drill restores it, and another one loses the only node.
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

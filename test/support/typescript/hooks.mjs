@@ -12,23 +12,13 @@ const HOOKS = readFileSync(new URL(import.meta.url), 'utf8');
 /** @returns {typeof import('esbuild')} */
 const esbuild = () => createRequire(import.meta.url)('esbuild');
 
-let dist = '';
-
-/** @param {string} url of dist/ */
-export function initialize(url) {
-  dist = url;
-}
-
 /**
- * A test that imports a source gets the module that the program runs.
+ * In a clone, the package's own name means its sources.
  * @type {import('node:module').ResolveHookSync}
  */
 export const resolve = (specifier, context, next) => {
   const [library, entry = 'index'] = /^swarm-drill(?:\/(workload|vitest))?$/.exec(specifier) ?? [];
-  const found = next(library ? `${dist}${entry}.js` : specifier, context);
-  return found.url.startsWith(SOURCES)
-    ? { url: dist + found.url.slice(SOURCES.length).replace(/\.ts\b/, '.js') }
-    : found;
+  return next(library ? `${SOURCES}${entry}.ts` : specifier, context);
 };
 
 /** @type {import('node:module').LoadHookSync} */
@@ -38,7 +28,7 @@ export const load = (url, context, next) => {
   return { format: 'module', source: cached(fileURLToPath(url), importAsDrill), shortCircuit: true };
 };
 
-/** Evidence knows a check by its compiled text, so the controls must get the built-in ones from the loader of drills. @param {string} file */
+/** Evidence knows a drill's own check by the text that jiti makes of it, so the controls must load it with jiti, too. @param {string} file */
 function importAsDrill(file) {
   const { metafile } = esbuild().buildSync({
     entryPoints: [file],
@@ -47,14 +37,14 @@ function importAsDrill(file) {
     metafile: true,
   });
   const names = Object.values(metafile.outputs).flatMap(({ exports }) => exports);
-  return `import { importTypeScript } from '${dist}runner/select/import-typescript.js';
+  return `import { importTypeScript } from '${SOURCES}runner/select/import-typescript.ts';
 const all = await importTypeScript(${JSON.stringify(file)});
 ${names.map((name) => `const $${name} = all.${name}; export { $${name} as ${name} };`).join('\n')}`;
 }
 
 /** Starting esbuild in each process would take longer than most test files. @param {string} file @param {(file: string) => string} make */
 function cached(file, make) {
-  const key = [HOOKS, dist, file, readFileSync(file, 'utf8')].join('\0');
+  const key = [HOOKS, file, readFileSync(file, 'utf8')].join('\0');
   const path = CACHE + createHash('sha256').update(key).digest('hex');
   if (existsSync(path)) return readFileSync(path, 'utf8');
   const code = make(file);

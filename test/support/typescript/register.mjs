@@ -1,9 +1,5 @@
-// For `node --import` in a clone: lets Node.js run tests and benchmarks, which are in TypeScript, on the code in dist/.
+// For `node --import` in a clone: lets tests and benchmarks import the built-in drills and their fixtures.
 import { registerHooks } from 'node:module';
-import { updateDist } from '../../../src/cli/update-dist.mjs';
-import * as hooks from './hooks.mjs';
+import { load, resolve } from './hooks.mjs';
 
-const dist = (await updateDist()).href;
-hooks.initialize(dist);
-process.setSourceMapsEnabled(true);
-registerHooks({ resolve: hooks.resolve, load: hooks.load });
+registerHooks({ resolve, load });

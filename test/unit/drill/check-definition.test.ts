@@ -4,7 +4,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { hashDefinition, hashFiles } from '../../../src/drill/check-definition.ts';
+import { hashDefinition } from '../../../src/drill/check-definition.ts';
+import { digestSource } from '../../../src/drill/rule-digests.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
 import { CHECK_RULES, DATABASE_RULES, NAMED_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
@@ -36,16 +37,16 @@ test('a check of a kind is the same under each name, and another one if it obser
 });
 
 test('a changed limit in the rule changes the hash, and a comment or a moved import does not', async () => {
-  const compiled = await mkdtemp(join(tmpdir(), 'swarm-drill-rule-'));
-  onTestFinished(() => rm(compiled, { recursive: true }));
-  await mkdir(join(compiled, 'rule'));
+  const sources = await mkdtemp(join(tmpdir(), 'swarm-drill-rule-'));
+  onTestFinished(() => rm(sources, { recursive: true }));
+  await mkdir(join(sources, 'rule'));
   const hashWith = async (code: string, python = 'LEAST = 5') => {
-    await writeFile(join(compiled, 'judge.js'), code);
-    await writeFile(join(compiled, 'rule/zeros.py'), python);
-    return hashFiles(['judge.ts', 'rule/'], compiled);
+    await writeFile(join(sources, 'judge.ts'), code);
+    await writeFile(join(sources, 'rule/zeros.py'), python);
+    return ['judge.ts', 'rule/'].map((path) => digestSource(path, sources)).join();
   };
-  const first = await hashWith("import { a } from './a.js';\nconst MOST = 3;");
-  expect(await hashWith("// Why.\nimport {\n  a,\n} from '../b.js';\n/** Days. */\nconst MOST =\n  3;")).toBe(
+  const first = await hashWith("import { a } from './a.ts';\nconst MOST = 3;");
+  expect(await hashWith("// Why.\nimport {\n  a,\n} from '../b.ts';\n/** Days. */\nconst MOST =\n  3;")).toBe(
     first,
   );
   expect(await hashWith('const MOST = 4;')).not.toBe(first);
@@ -53,14 +54,14 @@ test('a changed limit in the rule changes the hash, and a comment or a moved imp
 });
 
 test('the wording in a folder of the rule does not change the hash', async () => {
-  const compiled = await mkdtemp(join(tmpdir(), 'swarm-drill-rule-'));
-  onTestFinished(() => rm(compiled, { recursive: true }));
-  await mkdir(join(compiled, 'rule/wording'), { recursive: true });
-  await writeFile(join(compiled, 'rule/judge.js'), 'const MOST = 3;');
-  const first = hashFiles(['rule/'], compiled);
-  for (const file of ['wording.js', 'wording/files.js'])
-    await writeFile(join(compiled, 'rule', file), "'gone'");
-  expect(hashFiles(['rule/'], compiled)).toBe(first);
+  const sources = await mkdtemp(join(tmpdir(), 'swarm-drill-rule-'));
+  onTestFinished(() => rm(sources, { recursive: true }));
+  await mkdir(join(sources, 'rule/wording'), { recursive: true });
+  await writeFile(join(sources, 'rule/judge.ts'), 'const MOST = 3;');
+  const first = digestSource('rule/', sources);
+  for (const file of ['wording.ts', 'wording/files.ts'])
+    await writeFile(join(sources, 'rule', file), "'gone'");
+  expect(digestSource('rule/', sources)).toBe(first);
 });
 
 const RULE_FILES = [

@@ -24,9 +24,9 @@ async function writeProject(files: Readonly<Record<string, string>>): Promise<st
 const importText = async (text: string, others = {}): Promise<unknown> =>
   importTypeScript(join(await writeProject({ 'a.ts': text, ...others }), 'a.ts'));
 
-/** Runs a script in a process of its own, in which `dist` is the URL of the compiled program. */
+/** Runs a script in a process of its own, in which `src` is the URL of the sources. */
 async function runScript(home: string, script: string): Promise<string> {
-  const args = ['--input-type=module', '-e', `const dist = 'file://${ROOT}/dist';\n${script}`];
+  const args = ['--input-type=module', '-e', `const src = 'file://${ROOT}/src';\n${script}`];
   const env = { ...process.env, TMPDIR: home };
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: home, env });
   expect(stderr).toBe('');
@@ -120,7 +120,7 @@ test('the messages about a drill stay the same if its project configures zod', a
   const home = await writeProject({});
   const script = `
 const { z } = await import('file://${ROOT}/node_modules/zod/index.js');
-const { parseYaml } = await import(dist + '/support/yaml.js');
+const { parseYaml } = await import(src + '/support/yaml.ts');
 const complain = () => { try { parseYaml(z.object({ to: z.email() }), 'to: nobody', { name: 'a', hint: '' }); } catch ({ message }) { console.log(message); } };
 complain();
 z.config({ ...z.locales.de(), customError: () => 'of the project' });
@@ -133,7 +133,7 @@ console.log(z.email().safeParse('nobody').error.issues[0].message);`;
 
 test('no copy of a user’s drill is written, since it may contain passwords', async () => {
   const home = await writeProject({ 'a.ts': `export const password: string = 'secret';` });
-  const script = `await (await import(dist + '/runner/select/import-typescript.js')).importTypeScript(process.cwd() + '/a.ts');`;
+  const script = `await (await import(src + '/runner/select/import-typescript.ts')).importTypeScript(process.cwd() + '/a.ts');`;
   await runScript(home, script);
   expect(await readdir(home)).toEqual(['a.ts', 'package.json']);
 });
@@ -151,8 +151,8 @@ test('`watch` follows and reloads modules in TypeScript, JavaScript and JSON', a
   const script = `
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
-const { importTypeScript } = await import(dist + '/runner/select/import-typescript.js');
-const { forgetProjectModules, takeProjectModules } = await import(dist + '/runner/watch/project-modules.js');
+const { importTypeScript } = await import(src + '/runner/select/import-typescript.ts');
+const { forgetProjectModules, takeProjectModules } = await import(src + '/runner/watch/project-modules.ts');
 for (const _ of [1, 2]) {
   forgetProjectModules();
   await importTypeScript(process.cwd() + '/a.ts');

@@ -468,11 +468,11 @@ test('memory is the same however many files there are: lines of 25 MB in a heap 
     execArgv: [],
     workerData: {
       manifest: new URL(
-        '../../../../../../dist/pipeline/verify/baseline/files/keep-manifests.js',
+        '../../../../../../src/pipeline/verify/baseline/files/keep-manifests.ts',
         import.meta.url,
       ).href,
       compare: new URL(
-        '../../../../../../dist/pipeline/verify/baseline/files/compare-files.js',
+        '../../../../../../src/pipeline/verify/baseline/files/compare-files.ts',
         import.meta.url,
       ).href,
     },

@@ -1,13 +1,13 @@
 // What a store advises where its tool is missing: the package has this name, and brings the tool.
 import { expect, test, vi } from 'vitest';
-import { findStoreNeeds } from '../../../src/sources/needs.ts';
-import { openStore } from '../../../src/sources/open.ts';
-import type { StoreSource } from '../../../src/sources/kinds.ts';
-import { hintOf } from '../../../src/support/errors.ts';
-import { runProgram } from '../../../src/support/program/command.ts';
-import { followAdvice } from '../../support/advice.ts';
-import { runTool } from '../../support/tools.ts';
-import { needs } from '../../support/needs.ts';
+import { findStoreNeeds } from '../../src/sources/needs.ts';
+import { openStore } from '../../src/sources/open.ts';
+import type { StoreSource } from '../../src/sources/kinds.ts';
+import { hintOf } from '../../src/support/errors.ts';
+import { runProgram } from '../../src/support/program/command.ts';
+import { followAdvice } from '../support/advice.ts';
+import { runTool } from '../support/tools.ts';
+import { needs } from '../support/needs.ts';
 
 const hasPackages = runTool('apt-cache', ['show', 'restic'])?.exitCode === 0;
 

@@ -2,8 +2,8 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ROOT } from '../support/program.ts';
-import { VitestProject } from '../support/vitest-project.ts';
+import { ROOT } from '../../support/program.ts';
+import { VitestProject } from '../../support/vitest-project.ts';
 
 const AROUND = 'runs to its end, and meets its objectives';
 

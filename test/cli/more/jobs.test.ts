@@ -4,18 +4,18 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startDrillProcess } from '../../src/runner/jobs/drill-process.ts';
-import { JobRunner } from '../../src/runner/jobs/job-runner.ts';
-import type { DrillEnd } from '../../src/runner/jobs/messages.ts';
-import { completeJournal } from '../../src/runner/jobs/post-mortem.ts';
-import type { TimeLimit } from '../../src/runner/jobs/time-limit.ts';
-import type { RunSettings } from '../../src/runner/jobs/settings.ts';
-import type { Drill } from '../../src/drill/plan.ts';
-import type { Lab } from '../../src/lab/lab.ts';
-import { writeDrillReport, writeRunReport } from '../../src/pipeline/report/write.ts';
-import { seconds } from '../../src/support/clock.ts';
-import { asText, notRecoveredSample } from '../support/report/samples.ts';
-import { ROOT, WITH_SOURCES } from '../support/program.ts';
+import { startDrillProcess } from '../../../src/runner/jobs/drill-process.ts';
+import { JobRunner } from '../../../src/runner/jobs/job-runner.ts';
+import type { DrillEnd } from '../../../src/runner/jobs/messages.ts';
+import { completeJournal } from '../../../src/runner/jobs/post-mortem.ts';
+import type { TimeLimit } from '../../../src/runner/jobs/time-limit.ts';
+import type { RunSettings } from '../../../src/runner/jobs/settings.ts';
+import type { Drill } from '../../../src/drill/plan.ts';
+import type { Lab } from '../../../src/lab/lab.ts';
+import { writeDrillReport, writeRunReport } from '../../../src/pipeline/report/write.ts';
+import { seconds } from '../../../src/support/clock.ts';
+import { asText, notRecoveredSample } from '../../support/report/samples.ts';
+import { ROOT, WITH_SOURCES } from '../../support/program.ts';
 
 const LAB: Lab = {
   host: 'unix:///nowhere/docker.sock',

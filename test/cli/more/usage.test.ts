@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { readVersion } from '../../src/support/version.ts';
-import { MAIN, swarmDrill, swarmDrillAlone, swarmDrillWith } from '../support/program.ts';
+import { readVersion } from '../../../src/support/version.ts';
+import { MAIN, swarmDrill, swarmDrillAlone, swarmDrillWith } from '../../support/program.ts';
 
 /** A run without a lab is reported, too. */
 const REPORTS = join(tmpdir(), `swarm-drill-usage-${process.pid}`);

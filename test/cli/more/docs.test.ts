@@ -5,9 +5,9 @@ import { SyntaxKind } from 'typescript/ast';
 import { createFileSystemLayer } from 'typescript/fs';
 import { API, type Program, type Symbol, SymbolFlags } from 'typescript/sync';
 import { afterAll, expect, test } from 'vitest';
-import { snippetsOf, typeSnippet } from '../support/manual/snippets.ts';
+import { snippetsOf, typeSnippet } from '../../support/manual/snippets.ts';
 
-const ROOT = join(import.meta.dirname, '../..');
+const ROOT = join(import.meta.dirname, '../../..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 /** The pages with TypeScript, in the order in which a reader types it: later ones change the files of earlier ones. */
 const TYPED = [

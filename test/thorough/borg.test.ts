@@ -3,12 +3,19 @@ import { randomBytes } from 'node:crypto';
 import { rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { pickItem } from '../../../src/sources/pick.ts';
-import { openStore } from '../../../src/sources/open.ts';
-import { seconds } from '../../../src/support/clock.ts';
-import { describeError, type DrillError } from '../../../src/support/errors.ts';
-import { createStage, hashOf, listRestored, readText, restoreItem, type Stage } from './tools.ts';
-import { needs } from '../../support/needs.ts';
+import { pickItem } from '../../src/sources/pick.ts';
+import { openStore } from '../../src/sources/open.ts';
+import { seconds } from '../../src/support/clock.ts';
+import { describeError, type DrillError } from '../../src/support/errors.ts';
+import {
+  createStage,
+  hashOf,
+  listRestored,
+  readText,
+  restoreItem,
+  type Stage,
+} from '../programs/store/tools.ts';
+import { needs } from '../support/needs.ts';
 
 const PASSPHRASE = 'Ring #7 "Träger"';
 const now = new Date();

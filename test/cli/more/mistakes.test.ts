@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Run } from '../../src/pipeline/report/schema.ts';
-import { needs } from '../support/needs.ts';
-import { MAIN } from '../support/program.ts';
+import type { Run } from '../../../src/pipeline/report/schema.ts';
+import { needs } from '../../support/needs.ts';
+import { MAIN } from '../../support/program.ts';
 
 let project: string;
 beforeEach(async () => {

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ROOT } from '../support/program.ts';
+import { ROOT } from '../../support/program.ts';
 
 /** Logs each call, waits for the file of NPM_WAITS_FOR, and installs one program. */
 const NPM = `
@@ -51,15 +51,12 @@ const PLAIN_JAVASCRIPT = [
 let project: string;
 beforeEach(async () => {
   project = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
-  for (const folder of ['src/cli', 'src/support/program', 'src/lab/image', 'dist/cli', 'npm'])
+  for (const folder of ['src/cli', 'src/support/program', 'src/lab/image', 'npm'])
     await mkdir(join(project, folder), { recursive: true });
   for (const file of PLAIN_JAVASCRIPT) await copyFile(join(ROOT, file), join(project, file));
   await writeFile(join(project, 'package.json'), '{"type":"module"}');
   await writeFile(join(project, 'package-lock.json'), '{}');
-  // dist.test.ts has the real one, which needs the dependencies.
-  const compiled = `export const updateDist = async () => new URL('../../dist/', import.meta.url);`;
-  await writeFile(join(project, 'src/cli/update-dist.mjs'), compiled);
-  await writeFile(join(project, 'dist/cli/main.js'), MAIN);
+  await writeFile(join(project, 'src/cli/main.ts'), MAIN);
   await writeFile(join(project, 'npm/npm-cli.js'), NPM);
 });
 afterEach(() => rm(project, { recursive: true, force: true }));

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { CheckedTypes } from '../../src/runner/types/type-check.ts';
-import { MAIN } from '../support/program.ts';
+import type { CheckedTypes } from '../../../src/runner/types/type-check.ts';
+import { MAIN } from '../../support/program.ts';
 
 const WORKER = join(MAIN, '../../runner/types/type-check-worker.js');
 const DRILL = 'drills/shop.drill.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { MAIN } from '../support/program.ts';
+import { MAIN } from '../../support/program.ts';
 
 let number = 0;
 const secret = (start = ''): string => `${start}hunter-${++number}-secret`;

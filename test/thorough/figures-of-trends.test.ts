@@ -1,6 +1,6 @@
 // The figures of `npm run bench -- contents` in few years: a rule that is wrong more often is seen here first.
 import { expect, test } from 'vitest';
-import { measure } from '../../../../../bench/contents/measure.ts';
+import { measure } from '../../bench/contents/measure.ts';
 
 /** The limits below hold for these years. The benchmark has others, which no test looks at while a rule is changed. */
 const FIRST_SEED = 20_000;

@@ -3,10 +3,10 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { named, SampleReports } from '../support/evidence/signed-run.ts';
-import { writeKey } from '../support/evidence/verified.ts';
-import { ROOT, swarmDrill } from '../support/program.ts';
-import { recoveredSample } from '../support/report/samples.ts';
+import { named, SampleReports } from '../../support/evidence/signed-run.ts';
+import { writeKey } from '../../support/evidence/verified.ts';
+import { ROOT, swarmDrill } from '../../support/program.ts';
+import { recoveredSample } from '../../support/report/samples.ts';
 
 let reports: SampleReports;
 let run: string;
@@ -65,7 +65,7 @@ test('refuses an archive of the reports, and says to unpack it', async () => {
 });
 
 test('verifies twenty drills in about a second of processor time', async () => {
-  const main = path.join(ROOT, 'dist/cli/main.js');
+  const main = path.join(ROOT, 'src/cli/main.ts');
   // The shell's `times` prints the processor time of the shell, then of its children: user and system.
   const { stdout } = await execa('bash', [
     '-c',

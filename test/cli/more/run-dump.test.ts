@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { Encrypter } from 'age-encryption';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { dumpOfShop } from '../own-backup/support/dump.ts';
-import { MAIN } from '../support/program.ts';
+import { dumpOfShop } from '../../own-backup/support/dump.ts';
+import { MAIN } from '../../support/program.ts';
 
 const cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-run-dump-'));
 afterAll(() => rm(cwd, { recursive: true }));

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Accepted } from '../../src/model/contents.ts';
-import type { RestoredStacks } from '../../src/pipeline/verify/checks/restored.ts';
-import { writeAccepted } from '../../src/pipeline/verify/trends/accepted.ts';
-import { countFiles } from '../../src/pipeline/verify/trends/count-files.ts';
-import { contentsFile, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
-import { MAIN } from '../support/program.ts';
+import type { Accepted } from '../../../src/model/contents.ts';
+import type { RestoredStacks } from '../../../src/pipeline/verify/checks/restored.ts';
+import { writeAccepted } from '../../../src/pipeline/verify/trends/accepted.ts';
+import { countFiles } from '../../../src/pipeline/verify/trends/count-files.ts';
+import { contentsFile, rememberContents } from '../../../src/pipeline/verify/trends/remembered.ts';
+import { MAIN } from '../../support/program.ts';
 
 const [ANN, BOB, EVE] = ['ann.planted@clinic.invalid', 'bob.planted@clinic.invalid', 'eve planted'];
 
@@ -51,9 +51,9 @@ function startProcess(machine: string): void {
 /** Drills a mirror, which has no earlier backup. By default each night has a new machine, as in CI. */
 async function drill(day: number, directories: readonly string[], machine = String(day)) {
   startProcess(machine);
-  const { hasAllOfBefore } = await import('../../src/pipeline/verify/checks/changes.ts');
-  const { runCheck } = await import('../../src/drill/run-check.ts');
-  const { PERSON } = await import('../../src/terminal/audience.ts');
+  const { hasAllOfBefore } = await import('../../../src/pipeline/verify/checks/changes.ts');
+  const { runCheck } = await import('../../../src/drill/run-check.ts');
+  const { PERSON } = await import('../../../src/terminal/audience.ts');
   const entries = entriesOf(directories);
   const item = {
     changedAt: timeOf(day),

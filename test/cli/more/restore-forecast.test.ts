@@ -3,10 +3,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RestoreForecast } from '../../src/model/restore-forecast.ts';
-import { postgres, type Project, web, writeProject } from '../compose/support/projects.ts';
-import { dumpOfShop } from '../own-backup/support/dump.ts';
-import { Shop } from '../own-backup/support/shop.ts';
+import type { RestoreForecast } from '../../../src/model/restore-forecast.ts';
+import { postgres, type Project, web, writeProject } from '../../compose/support/projects.ts';
+import { dumpOfShop } from '../../own-backup/support/dump.ts';
+import { Shop } from '../../own-backup/support/shop.ts';
 import {
   EXTERNAL_SECRET,
   galleryWith,
@@ -14,9 +14,9 @@ import {
   MACHINE_BOUND,
   withPassword,
   withRadio,
-} from '../restore/support/forecast-projects.ts';
-import { MAIN } from '../support/program.ts';
-import { skipWithout } from '../support/needs.ts';
+} from '../../restore/support/forecast-projects.ts';
+import { MAIN } from '../../support/program.ts';
+import { skipWithout } from '../../support/needs.ts';
 
 const KEYS = { 'radio/.keys': 'keys' };
 const CONFLICT = withPassword('PW: tulip-of-production\n');

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
-import type { Report } from '../../src/pipeline/report/schema.ts';
-import { ROOT, swarmDrill, WITH_SOURCES } from '../support/program.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import { ROOT, swarmDrill, WITH_SOURCES } from '../../support/program.ts';
 
 interface Outcome extends Pick<Report, 'verdict' | 'reason' | 'failure' | 'checks'> {
   /** The line of the statement. */
@@ -57,7 +57,7 @@ for (const name of process.argv.slice(2)) {
   let printed = '';
   console.error = (text) => (printed += text);
   const unhandled = watchUnhandled();
-  const { phase, work } = await import('./' + name);
+  const { phase, work } = await import('../' + name);
   const plan = { ...outagePlan(new InMemoryApplication()), recoveryPoint: 'latest' };
   const before = plan[phase];
   plan[phase] = async (context) => {

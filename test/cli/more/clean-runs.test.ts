@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
-import { named, SampleReports } from '../support/evidence/signed-run.ts';
-import { addAttestation, writeKey } from '../support/evidence/verified.ts';
-import { swarmDrill } from '../support/program.ts';
-import { notRecoveredSample, recoveredSample } from '../support/report/samples.ts';
+import { createKeyPair } from '../../../src/records/evidence/format/keys.ts';
+import { named, SampleReports } from '../../support/evidence/signed-run.ts';
+import { addAttestation, writeKey } from '../../support/evidence/verified.ts';
+import { swarmDrill } from '../../support/program.ts';
+import { notRecoveredSample, recoveredSample } from '../../support/report/samples.ts';
 
 const OLD = '2026-11-20T02-15-07Z';
 let reports: SampleReports;

@@ -4,11 +4,11 @@ import { copyFile, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { buildBundle } from '../../bundle/build.mjs';
-import { type Bundle, writeBundle } from '../support/bundle.ts';
-import { swarmDrill } from '../support/program.ts';
-import { folderOfNode } from '../support/conda-forge.ts';
-import { sha256 } from '../../src/support/sha256.ts';
+import { buildBundle } from '../../../bundle/build.mjs';
+import { type Bundle, writeBundle } from '../../support/bundle.ts';
+import { swarmDrill } from '../../support/program.ts';
+import { folderOfNode } from '../../support/conda-forge.ts';
+import { sha256 } from '../../../src/support/sha256.ts';
 
 let bundle: Bundle;
 beforeAll(async () => (bundle = await writeBundle()), 240_000);

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
-import { readLedger } from '../../src/records/history/ledger.ts';
-import { MAIN } from '../support/program.ts';
+import { createKeyPair } from '../../../src/records/evidence/format/keys.ts';
+import { readLedger } from '../../../src/records/history/ledger.ts';
+import { MAIN } from '../../support/program.ts';
 
 const NO_LAB = ['run', 'single-manager', '--no-check', '--engine', 'unix:///nowhere/docker.sock'];
 
