@@ -1,6 +1,8 @@
 // A machine with systemd, Docker as its distribution packages it, and this program on its disk: the nearest thing to a real
 // manager's host that a lab can give.
 import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { inject } from 'vitest';
 import { connect } from '../../src/lab/engine/connect.ts';
@@ -61,8 +63,13 @@ export async function openMachine(drill: string): Promise<Machine> {
     Image: image.reference,
     Hostname: 'manager-1',
     Entrypoint: ['/lib/systemd/systemd'],
-    // Of systemd 256 and newer on a kernel with the old cgroups.
-    Env: ['container=docker', 'SYSTEMD_PROC_CMDLINE=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1'],
+    Env: [
+      'container=docker',
+      // Of systemd 256 and newer on a kernel with the old cgroups.
+      'SYSTEMD_PROC_CMDLINE=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1',
+      // Compiling the sources is half of the time of each start.
+      'NODE_COMPILE_CACHE=/var/cache/node',
+    ],
     Labels: site.labelsOf('machine'),
     Volumes: { '/var/lib/docker': {} },
     HostConfig: {
@@ -99,6 +106,18 @@ export async function openMachine(drill: string): Promise<Machine> {
   };
 }
 
+/** Returns the top-level directories of the installed packages that users get, too. */
+function runtimePackages(): string[] {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')) as {
+    readonly packages: Readonly<Record<string, { readonly dev?: boolean }>>;
+  };
+  return Object.entries(packages)
+    .filter(
+      ([path, { dev }]) => !dev && path.lastIndexOf('node_modules/') === 0 && existsSync(join(ROOT, path)),
+    )
+    .map(([path]) => path);
+}
+
 /** What the program needs to run, with this very Node.js. */
 function projectAsTar(): Readable {
   const node = process.execPath.slice(1);
@@ -111,7 +130,7 @@ function projectAsTar(): Readable {
       'package.json',
       'src',
       'fixtures',
-      'node_modules',
+      ...runtimePackages(),
     ],
     ...['--directory', '/', node],
   ];

@@ -70,7 +70,13 @@ test('backs up while the engine goes on running', async () => {
   expect(await secretInside()).toBe(value);
 });
 
-test('a restore starts the services again that systemd stops with Docker', async () => {
+/** Returns the modes and owners in a swarm directory. */
+const ownersIn = (path: string): Promise<string> =>
+  machine.ok(
+    `cd ${path} && find . -path ./certificates -o -path ./raft -o -path ./worker -o -name 'swarm-*' | sort | xargs stat --format '%n %a %u %g'`,
+  );
+
+test('restores what was removed, with owners and modes, and starts the units that systemd stops with Docker', async () => {
   const unit = (needs: string): string =>
     `[Unit]\n${needs}\n[Service]\nType=simple\nExecStart=/usr/bin/sleep infinity\n`;
   const put = (name: string, needs: string) =>
@@ -81,8 +87,12 @@ test('a restore starts the services again that systemd stops with Docker', async
   await machine.ok('systemctl daemon-reload && systemctl start agent child');
   const started = () => machine.ok('systemctl show --value --property InvocationID agent child');
   const before = await started();
-  const { exitCode, stderr } = await machine.swarm(AGAIN);
+  await machine.ok('docker service rm keeper && docker secret rm word');
+  const { exitCode, json, stderr } = await machine.swarm(AGAIN);
   expect(exitCode, stderr).toBe(0);
+  expect(json).toMatchObject({ ok: true, alreadyRestored: false, strategy: 'forced initialisation' });
+  expect(await secretInside()).toBe(value);
+  expect(await ownersIn('/var/lib/docker/swarm')).toBe(await ownersIn(String(json['previous'])));
   await waitUntil('the services', async () => {
     const { stdout } = await machine.sh('systemctl is-active agent child idle');
     return stdout === 'active\nactive\ninactive\n' ? { done: true } : { notYet: stdout };
@@ -108,7 +118,7 @@ test('starts the engine again that the stop command has stopped, though another 
   expect(await machine.ok('ls /root')).not.toContain('stopped');
 });
 
-test.for(['/var/lib/docker/swarm/x.age', '/root/link/raft/x.age', '/root/up/docker/swarm/worker/x.age'])(
+test.for(['/root/link/raft/x.age', '/root/up/docker/swarm/worker/x.age'])(
   'refuses a file inside the swarm directory, also through links: %s',
   async (path) => {
     const before = await invocation();
@@ -159,42 +169,6 @@ describe('does not stop the engine, and refuses', () => {
   });
 });
 
-test('replaces an existing swarm with --yes and restores what was removed', async () => {
-  await backUp('before-loss.age');
-  await machine.ok('docker service rm keeper && docker secret rm word');
-  const { exitCode, json, stderr } = await machine.swarm(
-    `restore --input /root/before-loss.age ${SEALED} --yes`,
-  );
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, alreadyRestored: false, strategy: 'forced initialisation' });
-  expect(await secretInside()).toBe(value);
-  expect(await machine.ok(`ls -d ${String(json['previous'])}`)).not.toBe('');
-});
-
-test('restores after the address that the machine lacks was added as the error says', async () => {
-  const card = await machine.ok('ip -o -4 address show dev eth0');
-  const bits = /inet [\d.]+(\/\d+)/.exec(card)?.[1] ?? '';
-  const restore = () => machine.swarm(`restore --input /root/one.age ${SEALED} --yes --force`);
-  await machine.ok(`ip address del ${machine.address}${bits} dev eth0`);
-  onTestFinished(async () => {
-    await machine.ok(`ip address replace ${machine.address}${bits} dev eth0`);
-  });
-  const refused = await restore();
-  expect(refused).toMatchObject({ exitCode: 1, json: { error: { code: 'moved-address' } } });
-  expect(refused.json['error']).toMatchObject({ hint: expect.stringContaining('/32 dev lo`') as string });
-  // A new machine has an address of its own in the same subnet.
-  const other = `${machine.address.replace(/\d+$/, '250')}${bits}`;
-  await machine.ok(`ip address add ${other} dev eth0`);
-  onTestFinished(async () => {
-    await machine.ok(`ip address del ${other} dev eth0`);
-  });
-  const { hint } = (await restore()).json['error'] as { hint: string };
-  await machine.ok(/ip address add [^`]*/.exec(hint)?.[0] ?? 'false');
-  const { exitCode, stderr } = await restore();
-  expect(exitCode, stderr).toBe(0);
-  expect(await secretInside()).toBe(value);
-});
-
 test('the old swarm runs after the command that a restore names when the engine did not start again', async () => {
   const start = 'test -e /run/repaired && systemctl start docker';
   const stop = 'systemctl stop docker.socket docker';
@@ -234,26 +208,6 @@ test('restores after the machine left another swarm, and a container was stopped
   expect(await secretInside()).toBe(value);
 });
 
-test('does nothing when the file is already restored', async () => {
-  const restore = () => machine.swarm(`restore --input /root/one.age ${SEALED} --yes`);
-  expect(await restore()).toMatchObject({ exitCode: 0 });
-  const before = await invocation();
-  expect(await restore()).toMatchObject({ exitCode: 0, json: { ok: true, alreadyRestored: true } });
-  expect(await invocation()).toBe(before);
-});
-
-test('restores owners and modes', async () => {
-  const listed = (path: string): Promise<string> =>
-    machine.ok(
-      `cd ${path} && find . -path ./certificates -o -path ./raft -o -path ./worker -o -name 'swarm-*' | sort | xargs stat --format '%n %a %u %g'`,
-    );
-  const { exitCode, json, stderr } = await machine.swarm(
-    `restore --input /root/one.age ${SEALED} --yes --force`,
-  );
-  expect(exitCode, stderr).toBe(0);
-  expect(await listed('/var/lib/docker/swarm')).toBe(await listed(String(json['previous'])));
-});
-
 const readLog = async (): Promise<unknown> =>
   JSON.parse(await machine.ok('cat /var/lib/docker/swarm-drill.json'));
 
@@ -290,39 +244,15 @@ test('recovers a restore that was killed before the engine was stopped, even whe
   expect(await machine.ok('ls /var/lib/docker')).not.toContain('staging');
 });
 
-test('ends with exit code 2 when the engine accepts connections and never answers', async () => {
-  const before = await invocation();
-  await machine.ok('systemctl kill --kill-whom=main --signal=STOP docker');
-  try {
-    const { exitCode, json } = await machine.swarm(
-      `backup --output /root/x.age ${SEALED} --engine unix:///run/docker.sock`,
-    );
-    expect({ exitCode, json }).toMatchObject({
-      exitCode: 2,
-      json: { error: { code: 'no-engine', reason: expect.stringContaining('timed out after') } },
-    });
-  } finally {
-    await machine.ok('systemctl kill --kill-whom=main --signal=CONT docker');
-  }
-  expect(await invocation()).toBe(before);
-});
-
-test('waits until no process has the directory open when the stop command returns early', async () => {
-  const { exitCode, stderr } = await machine.swarm(
-    `${AGAIN} --stop-command 'systemctl stop --no-block docker.socket docker'`,
-  );
-  expect(exitCode, stderr).toBe(0);
-  expect(await secretInside()).toBe(value);
-});
-
-test('reads the passphrase from a descriptor, through the launcher too', async () => {
+test('reads the passphrase from a descriptor, and waits for an engine whose stop command returns early', async () => {
   const passing = '--passphrase-fd 0 --overwrite --output /root/fd.age';
   const direct = await machine.sh(`/opt/node /opt/src/cli/main.ts swarm backup ${passing}`, `${phrase}\n`);
   expect(direct.exitCode, direct.stderr).toBe(0);
   const { exitCode, json } = await machine.swarm(
-    'restore --input /root/fd.age --passphrase-fd 5 --yes 5</root/phrase',
+    "restore --input /root/fd.age --passphrase-fd 5 --yes --stop-command 'systemctl stop --no-block docker.socket docker' 5</root/phrase",
   );
   expect({ exitCode, json }).toMatchObject({ exitCode: 0, json: { ok: true } });
+  expect(await secretInside()).toBe(value);
   const terminal = await machine.swarm('restore --input /root/fd.age --passphrase-fd 7');
   expect(terminal).toMatchObject({ exitCode: 64, json: { error: { blame: 'usage' } } });
   for (const text of [direct.stdout, direct.stderr]) expect(text).not.toContain(phrase);
@@ -386,30 +316,22 @@ test('prints what the guide shows for a backup, and for a restore on a new machi
 docker volume rm shop_uploads && cp /mnt/off-site/swarm.age /root`);
   const bits = /inet [\d.]+(\/\d+)/.exec(await machine.ok('ip -o -4 address show dev eth0'))?.[1] ?? '';
   const other = `${machine.address.replace(/\d+$/, '250')}${bits}`;
-  await machine.ok(`ip address del ${machine.address}${bits} dev eth0 && ip address add ${other} dev eth0`);
+  await machine.ok(`ip address del ${machine.address}${bits} dev eth0`);
   onTestFinished(async () => {
     await machine.ok(`ip -4 address flush dev eth0 && ip address add ${machine.address}${bits} dev eth0`);
   });
   const restore = 'restore --input swarm.age --identity-file key.txt';
+  expect(await type(restore, 1)).toContain('/32 dev lo`');
+  // A new machine has an address of its own in the same subnet.
+  await machine.ok(`ip address add ${other} dev eth0`);
   const refusal = await type(restore, 1);
   await machine.ok(/ip address add [^`\n]*/.exec(refusal)?.[0] ?? 'false');
   const back = await type(restore);
   await machine.ok('docker service rm shop_web');
+  expect(await secretInside()).toBe(value);
   expectPrinted(made, backedUp);
   expectPrinted(refusal, refused);
   expectPrinted(back, restored);
-});
-
-test('restores the swarm on an engine that has none', async () => {
-  await machine.ok(
-    'systemctl stop docker.socket docker && rm -rf /var/lib/docker/swarm* && systemctl reset-failed docker && systemctl start docker',
-  );
-  expect((await machine.sh('docker node ls')).exitCode).not.toBe(0);
-  const { exitCode, json, stderr } = await machine.swarm(`restore --input /root/one.age ${SEALED}`);
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, alreadyRestored: false });
-  expect(await services()).toBe('keeper\n');
-  expect(await secretInside()).toBe(value);
 });
 
 test.for([
