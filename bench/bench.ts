@@ -19,6 +19,7 @@ import { init } from './init.ts';
 import { jobs } from './jobs.ts';
 import { manifest } from './manifest.ts';
 import { parts } from './parts.ts';
+import { planEstimate } from './plan-estimate.ts';
 import { productionManifest } from './production-manifest.ts';
 import { projects } from './projects.ts';
 import { restore } from './restore.ts';
@@ -52,6 +53,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   growth,
   init,
   parts,
+  'plan-estimate': planEstimate,
   'production-manifest': productionManifest,
   projects,
   'real-restore': realRestore,
@@ -72,6 +74,7 @@ const ONLY_BY_NAME = [
   'growth',
   'init',
   'parts',
+  'plan-estimate',
   'production-manifest',
   'projects',
   'real-restore',

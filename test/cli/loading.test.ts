@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { GROUPS, LISTINGS } from '../../src/cli/listings.ts';
+import { drillResult, night, reportsWith } from '../support/history/ledger.ts';
 import { MAIN, ROOT, swarmDrill } from '../support/program.ts';
 
 let project: string;
@@ -62,6 +63,15 @@ test('`help` loads the command that it is asked about, and no other', async () =
   expect(matching(loaded, /^src\/cli\/commands\/(?:status|run|validate)\.ts$/)).toEqual([
     'src/cli/commands/status.ts',
   ]);
+});
+
+test('status, which monitors call often, loads nothing that runs drills', async () => {
+  await using reports = await reportsWith([night(new Date().toISOString(), [drillResult({})])].flat());
+  const loaded = await loadedBy('status', '--reports', reports.path);
+  expect(loaded).toContain('src/cli/commands/status.ts');
+  expect(matching(loaded, /^src\/(?:drill-kinds|lab\/swarm)\/|^node_modules\/(?:dockerode|jiti)\//)).toEqual(
+    [],
+  );
 });
 
 test('validate loads nothing that writes reports, starts containers or compiles TypeScript for a drill in YAML', async () => {

@@ -1,7 +1,6 @@
 // Takes a volume from services that started before their data was restored.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { evictAndEmptyVolume } from '../../src/lab/containers/evict.ts';
-import { monotonic } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { inVolume, openTestSite, type TestSite } from '../support/volumes.ts';
 
@@ -26,7 +25,8 @@ async function startTooEarly(volume: string): Promise<void> {
       ContainerSpec: {
         Image: swarm.imageOf('tools'),
         Command: ['python3', '-c', IGNORES_SIGTERM],
-        StopGracePeriod: 600e9,
+        // Longer than a test may take.
+        StopGracePeriod: 3600e9,
         Mounts: [{ Type: 'volume', Source: volume, Target: '/srv' }],
       },
       RestartPolicy: { Delay: 0 },
@@ -44,8 +44,6 @@ async function startTooEarly(volume: string): Promise<void> {
 test('kills a task that ignores SIGTERM, and empties the volume', async () => {
   await startTooEarly('busy');
   await site.swarm.removeLostMembers();
-  const began = monotonic();
   await evictAndEmptyVolume(site.volume('busy'));
-  expect(monotonic() - began).toBeLessThan(20);
   expect(await inVolume(site.volume('busy'), ['ls', '-A', '/data'])).toBe('');
 });

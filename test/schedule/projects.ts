@@ -54,14 +54,7 @@ const COMPUTING = { ...QUICK, workers: 3 } as const;
 const IN_LABS = { workers: 3 } as const;
 
 /** These end the labs of other tests with `clean`, fill a disk, or measure their share of the machine. */
-const ALONE = [
-  'compose/give-way',
-  'compose/keep',
-  'dumps/full-disk',
-  'ipvs/*',
-  'jobs/*',
-  'restore/more/plan',
-];
+const ALONE = ['compose/give-way', 'compose/keep', 'dumps/full-disk', 'ipvs/*', 'jobs/*'];
 
 /** Projects of one time run in this order, one after the other. */
 export const PROJECTS: Readonly<Record<string, Project>> = {

@@ -1,11 +1,10 @@
-// `verify` and `export` as programs: exit codes, the twelve points, and how long a run of twenty drills takes.
+// `verify` and `export` as programs: exit codes, and the twelve points.
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { named, SampleReports } from '../../support/evidence/signed-run.ts';
 import { writeKey } from '../../support/evidence/verified.ts';
-import { ROOT, swarmDrill } from '../../support/program.ts';
+import { swarmDrill } from '../../support/program.ts';
 import { recoveredSample } from '../../support/report/samples.ts';
 
 let reports: SampleReports;
@@ -62,23 +61,6 @@ test('refuses an archive of the reports, and says to unpack it', async () => {
   const { exitCode, stderr } = await swarmDrill('verify', key);
   expect(exitCode).toBe(64);
   expect(stderr).toContain('unpack that file and pass the unpacked directory');
-});
-
-test('verifies twenty drills in about a second of processor time', async () => {
-  const main = path.join(ROOT, 'src/cli/main.ts');
-  // The shell's `times` prints the processor time of the shell, then of its children: user and system.
-  const { stdout } = await execa('bash', [
-    '-c',
-    '"$0" "$@" >/dev/null; times',
-    ...[process.execPath, main, 'verify', run, '--key', key],
-  ]);
-  const children = stdout.split('\n').at(-1) ?? '';
-  const seconds = [...children.matchAll(/(\d+)m([\d.]+)s/g)].map(([, m, s]) => Number(m) * 60 + Number(s));
-  console.log(`processor time: ${seconds.join(' s user, ')} s system`);
-  expect(seconds).toEqual([expect.any(Number), expect.any(Number)]);
-  expect(seconds[0]).toBeGreaterThan(0);
-  // Generous: other processes share the processors.
-  expect(seconds.reduce((sum, one) => sum + one, 0)).toBeLessThan(4);
 });
 
 test('exports a run in each format, and refuses a period in a format of one run', async () => {

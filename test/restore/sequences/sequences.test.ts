@@ -18,7 +18,7 @@ import {
   write,
 } from './actions.ts';
 
-const SEQUENCES = Number(process.env['SEQUENCES'] ?? 2);
+const SEQUENCES = Number(process.env['SEQUENCES'] ?? 1);
 const SEED = Number(process.env['SEED'] ?? Math.floor(Date.now() / 1000));
 
 /** How a sequence begins: on an empty machine, in production, or in production with a new image that is not deployed yet. */

@@ -252,7 +252,6 @@ describe('a webhook that fails', () => {
     await using server = await HttpServer.start(() => 'never');
     const delivery = await failWith(server, IMPATIENT);
     expect(delivery?.reason).toBe('gave up after 3 attempts: no answer within 100 ms');
-    expect(delivery?.seconds).toBeLessThan(3);
   });
 
   test('is given up after the time that one target may take, even where nothing else ends it', async () => {

@@ -1,5 +1,5 @@
 // What the volume plugin method refuses, and that it leaves no snapshot.
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { EngineError } from '../../../../../../src/lab/engine/errors.ts';
 import { createInMemorySwarm, InMemoryArtifact } from '../../../../../support/in-memory-swarm.ts';
 import { failureOf, finding } from '../../../../../support/method-lab.ts';
@@ -96,12 +96,10 @@ test('stops the service only for the snapshot, not while the data is transferred
 
 test('says that the snapshot is left, also after a backup without a failure', async () => {
   const lab = createLab();
-  // Ends the wait for the snapshot to be free.
-  const late = new AbortController();
-  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(late.signal);
-  onTestFinished(() => timeout.mockRestore());
+  const clock = vi.spyOn(performance, 'now');
   vi.spyOn(lab.engine.volumes, 'remove').mockImplementation(() => {
-    late.abort();
+    // Ends the wait for the snapshot to be free.
+    clock.mockReturnValue(performance.now() + 3_600_000);
     return Promise.reject(new EngineError(409, 'volume is in use'));
   });
   const artifact = { ...new InMemoryArtifact().writer, pipeFrom: () => Promise.resolve() };
