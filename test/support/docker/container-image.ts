@@ -1,6 +1,7 @@
 // Builds the container image on a `DockerHost`, and reads the commands of its page in the manual.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { getCACertificates } from 'node:tls';
 import { execa } from 'execa';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
 import { install } from '../../stores/support/servers.ts';
@@ -8,7 +9,6 @@ import { ROOT } from '../program.ts';
 import { type DockerHost, USER } from './docker-host.ts';
 
 const PAGE = readFileSync(join(ROOT, 'docs/reference/container-image.md'), 'utf8');
-const CERTIFICATES = '/usr/local/share/ca-certificates';
 
 /** Returns the shell block of the page that contains these words. */
 export function commandOfPage(words: string): string {
@@ -30,12 +30,12 @@ export function optionOfPage(purpose: string): string {
 export const inContainer = (args: string, options = ''): string =>
   commandOfPage('swarm-drill run').replace(/swarm-drill run .*$/, () => `${options} swarm-drill ${args}`);
 
-/** Debian with Node.js and npm. It trusts the authorities that were added to this machine, which a mirror of npm may need. */
+/** Debian with Node.js and npm. Its npm trusts the same authorities as this process, which a mirror of the registry may need. */
 function baseRecipe(): ImageRecipe {
-  const paths = readdirSync(CERTIFICATES)
-    .filter((name) => name.endsWith('.crt'))
-    .map((name) => join(CERTIFICATES, name));
-  const files = Object.fromEntries(paths.map((path) => [path.slice(1), readFileSync(path, 'utf8')]));
+  const files = {
+    'opt/node/etc/authorities.pem': getCACertificates().join('\n'),
+    'opt/node/etc/npmrc': 'cafile=/opt/node/etc/authorities.pem\n',
+  };
   const after = [
     install(['node', 'nodejs=26']),
     'for name in node npm npx; do ln -s /opt/node/bin/$name "$1/usr/local/bin"; done',
