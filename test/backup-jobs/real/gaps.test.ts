@@ -1,27 +1,36 @@
-// A backup job that exits with code 0 but misses data is red, and the reason begins with the lost data.
+// A backup job that exits with code 0 but misses data is red. Each gap has a finding, and the reason begins with lost data.
 import { beforeAll, describe, expect, test } from 'vitest';
+import { faultsOf } from '../../support/expected-finding.ts';
 import { needs } from '../../support/needs.ts';
 import { drillAll, projectsDirectory, type Run } from './support/drill.ts';
-import { JOBS } from './support/jobs.ts';
+import { BLOG, JOBS } from './support/jobs.ts';
 import { writeProject } from './support/write-project.ts';
 
 const directory = await projectsDirectory();
 
-for (const job of JOBS)
-  describe(job.name, needs('root', ...job.needs), () => {
-    let run: Run;
+const firstSentenceOf = (text: string): string => text.split(/\.\s|\n/)[0] ?? '';
 
-    beforeAll(async () => {
-      const projects = await Promise.all(
-        Object.keys(job.gaps).map((gap) => writeProject(directory, job, gap)),
-      );
-      run = await drillAll(directory, projects);
-    });
+describe('a job with gaps', needs('root', ...JOBS.flatMap((job) => job.needs)), () => {
+  let run: Run;
 
-    test.for(Object.entries(job.gaps))('names the lost data: %s', async ([gap, { lost }]) => {
-      const { verdict, reason } = await run.readReport(`${job.name}-${gap}`);
-      const [firstSentence] = reason.split(/\.\s|\n/);
-      expect(verdict, reason).toBe('not-recovered');
-      expect(firstSentence).toMatch(lost);
-    });
+  beforeAll(async () => {
+    const projects = [];
+    for (const job of JOBS) projects.push(await writeProject(directory, job, 'gaps'));
+    run = await drillAll(directory, [...projects, await writeProject(directory, BLOG, 'failed-dump')]);
   });
+
+  test.for(JOBS)('$name names the data that each gap has lost', async ({ name, gaps }) => {
+    const report = await run.readReport(`${name}-gaps`);
+    expect(report.verdict, report.reason).toBe('not-recovered');
+    const faults = faultsOf(report).map(({ text }) => firstSentenceOf(text));
+    const losses = Object.values(gaps).map(({ lost }) => lost);
+    for (const lost of losses) expect.soft(faults).toContainEqual(expect.stringMatching(lost));
+    expect(firstSentenceOf(report.reason)).toMatch(new RegExp(losses.map(({ source }) => source).join('|')));
+  });
+
+  test('names the target whose dump has failed in a pipe', async () => {
+    const { verdict, reason } = await run.readReport('blog-failed-dump');
+    expect(verdict, reason).toBe('not-recovered');
+    expect(firstSentenceOf(reason)).toMatch(/\bdb\b/);
+  });
+});

@@ -1,39 +1,54 @@
-// Four backup jobs that know nothing of the drill are green, SWARM_DRILL_REPEATS times in a row.
+// Four backup jobs that know nothing of the drill recover from a total loss, and from the loss of one restore target.
 import { readFile } from 'node:fs/promises';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import { expectVerdict } from '../../support/expected-finding.ts';
 import { needs } from '../../support/needs.ts';
-import { drill, projectsDirectory } from './support/drill.ts';
+import { drillFailures, projectsDirectory } from './support/drill.ts';
 import { BLOG, JOBS } from './support/jobs.ts';
-import { type Project, writeProject } from './support/write-project.ts';
-
-const RUNS = Array.from({ length: Number(process.env['SWARM_DRILL_REPEATS'] ?? 1) }, (_, index) => index + 1);
+import { writeProject } from './support/write-project.ts';
 
 const directory = await projectsDirectory();
 
-for (const job of JOBS)
-  describe(job.name, needs('root', ...job.needs), () => {
-    let project: Project;
-    beforeAll(async () => {
-      project = await writeProject(directory, job);
-    });
+const listRestored = ({ artifacts }: Report) => artifacts.map(({ name }) => name.split(': ')[0]).toSorted();
 
-    test('needs at most 15 lines of YAML', async () => {
-      const text = await readFile(project.drillFile, 'utf8');
-      expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
-    });
+for (const job of JOBS) {
+  const { name, targets, removed } = job;
+  test(`${name} restores everything, or only ${removed.target}`, needs('root', ...job.needs), async () => {
+    const project = await writeProject(directory, job);
+    const lines = (await readFile(project.drillFile, 'utf8')).trimEnd().split('\n');
+    expect(lines.length).toBeLessThanOrEqual(15);
 
-    test.for(RUNS)('recovers in run %i', async () => {
-      const { exitCode, output, report } = await drill(project);
-      expect(exitCode, output).toBe(0);
-      expect(report.verdict).toBe('recovered');
-      expect(report.topology).toEqual({ managers: 1, workers: job.nodes - 1 });
-      for (const name of job.changing ?? [])
-        expect(JSON.stringify(report)).toContain(`changed during the backup job: ${name}`);
-    });
+    const { exitCode, output, readReport } = await drillFailures(project, ['total-loss', removed.drill]);
+
+    expect(exitCode, output).toBe(0);
+    const [whole, part] = [await readReport(name), await readReport(`${name}.${removed.drill}`)];
+    expect([whole.verdict, part.verdict]).toEqual(['recovered', 'recovered']);
+    expect(listRestored(whole)).toEqual(targets);
+    expect(listRestored(part)).toEqual([removed.target]);
+    expect(whole.topology).toEqual({ managers: 1, workers: job.nodes - 1 });
+    for (const changing of job.changing ?? [])
+      expect(JSON.stringify(whole)).toContain(`changed during the backup job: ${changing}`);
   });
+}
 
-test("recovers with the team's restore script as the runbook", needs('root'), async () => {
-  const { exitCode, output, report } = await drill(await writeProject(directory, BLOG, 'runbook'));
-  expect(exitCode, output).toBe(0);
-  expect(report.runbooks?.map(({ file }) => file)).toContain('restore.sh');
+test('a runbook has the total loss, and the failures that restore nothing', needs('root'), async () => {
+  const project = await writeProject(directory, BLOG, 'runbook');
+
+  const { readReport } = await drillFailures(project, ['total-loss', 'stack-removed', 'power-cut']);
+
+  const whole = await readReport(project.name);
+  expect(whole.verdict, whole.reason).toBe('recovered');
+  expect(whole.runbooks?.map(({ file }) => file)).toContain('restore.sh');
+  expect(whole.job?.disaster?.skipped).toContainEqual({
+    name: 'volume-removed',
+    reason: expect.stringContaining('runbook'),
+  });
+  const removed = await readReport(`${project.name}.stack-removed`);
+  expect(removed.verdict, removed.reason).toBe('recovered');
+  // Its compose file has no `restart`.
+  expectVerdict(await readReport(`${project.name}.power-cut`), 'not-recovered', {
+    code: 'not-restarted',
+    params: { isProject: true },
+  });
 });

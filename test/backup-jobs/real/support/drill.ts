@@ -1,5 +1,5 @@
 // Runs the drills of fixture projects with the real command.
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -34,8 +34,26 @@ export async function drill(project: Project): Promise<Drilled> {
 }
 
 /** Runs the drills of several projects in one lab. @param cwd a directory that contains them all */
-export async function drillAll(cwd: string, projects: readonly Project[]): Promise<Run> {
-  const args = [MAIN, 'run', ...projects.map(({ drillFile }) => drillFile)];
+export const drillAll = (cwd: string, projects: readonly Project[]): Promise<Run> =>
+  run(
+    cwd,
+    projects.map(({ drillFile }) => drillFile),
+  );
+
+/** Gives the project `disaster: all`, and runs some of these drills. @param failures such as `volume-removed.db` */
+export async function drillFailures(
+  { name, path, drillFile }: Project,
+  failures: readonly string[],
+): Promise<Run> {
+  await appendFile(drillFile, 'disaster: all\n');
+  return run(
+    path,
+    failures.map((failure) => `${name}.${failure}`),
+  );
+}
+
+async function run(cwd: string, drills: readonly string[]): Promise<Run> {
+  const args = [MAIN, 'run', ...drills];
   const { exitCode, all: output } = await execa(process.execPath, args, { cwd, reject: false, all: true });
   const readReport = async (name: string): Promise<Report> => {
     const file = join(cwd, 'reports/latest', name, 'report.json');

@@ -10,7 +10,7 @@ export type Edit =
 /** A change after which the job still exits with code 0, but the backup lacks data. */
 export interface Gap {
   readonly edits: readonly Edit[];
-  /** The lost data, as the first sentence of the reason must name it. */
+  /** The lost data, as a finding must name it. */
   readonly lost: RegExp;
 }
 
@@ -19,12 +19,17 @@ export interface Job {
   readonly name: string;
   /** How many nodes its placement constraints need. */
   readonly nodes: number;
+  /** Its restore targets, sorted. */
+  readonly targets: readonly string[];
+  /** The target that a test restores alone, and the failure that removes it. */
+  readonly removed: { readonly target: string; readonly drill: string };
   /** The programs of this machine that build its images and read its backup. */
   readonly needs: readonly Need[];
   /** The images that no registry has. */
   readonly images: readonly StandInImage[];
   /** The data that the application keeps changing, which the report must list as not compared. */
   readonly changing?: readonly string[];
+  /** One drill has them all, so none may hide another. */
   readonly gaps: Readonly<Record<string, Gap>>;
   /** Other changes, each with a test of its own. */
   readonly variants?: Readonly<Record<string, readonly Edit[]>>;

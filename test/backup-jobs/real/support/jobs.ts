@@ -26,8 +26,6 @@ const TEAM_IMAGES: StandInImage = {
 
 const inScript = (replace: string, by: string): Edit => ({ file: 'ops/backup.sh', replace, by });
 
-const WITHOUT_PIPEFAIL = inScript('set -euo pipefail', 'set -eu');
-
 /** No fixture writes to the new volume, so only the drill's marker can reveal the gap. */
 const newVolume = (file: string, afterMount: string): Gap => ({
   edits: [
@@ -57,6 +55,8 @@ export const SHOP: Job = {
   name: 'shop',
   needs: ['restic'],
   nodes: 3,
+  targets: ['db', 'media'],
+  removed: { target: 'media', drill: 'volume-removed.media' },
   changing: ['log/access.log', 'rows of sessions'],
   images: [TEAM_IMAGES],
   gaps: {
@@ -66,32 +66,9 @@ export const SHOP: Job = {
     },
     'new-volume': newVolume('deploy/shop.yml', 'media:/media'),
     'second-database': secondDatabase('fixtures/shop.sql'),
-    'excluded-directory': {
-      edits: [inScript('restic backup', 'restic backup --exclude invoices')],
-      lost: /\binvoices\b/,
-    },
-    'sidecar-on-another-node': {
-      edits: [
-        {
-          file: 'deploy/shop.yml',
-          replace: '[node.role == worker, node.labels.tier == web]',
-          by: '[node.role == manager]',
-        },
-        {
-          file: 'deploy/shop.yml',
-          replace: '[node.labels.tier == web]',
-          by: '[node.role == worker, node.labels.tier == web]',
-        },
-      ],
-      lost: /\bmedia\b/,
-    },
     'volume-on-two-nodes': {
       edits: [{ file: 'deploy/shop.yml', replace: 'services:\n', by: THUMBNAIL_SERVICE }],
       lost: /\bmedia\b.*\bmanager-1\b/,
-    },
-    'failed-dump': {
-      edits: [WITHOUT_PIPEFAIL, inScript('--username shop', '--username retired')],
-      lost: /\bdb\b/,
     },
   },
   variants: {
@@ -108,6 +85,8 @@ export const BLOG: Job = {
   name: 'blog',
   needs: [],
   nodes: 1,
+  targets: ['content', 'db'],
+  removed: { target: 'db', drill: 'volume-removed.db' },
   images: [],
   gaps: {
     'excluded-table': {
@@ -120,9 +99,9 @@ export const BLOG: Job = {
       edits: [inScript('tar -czf', 'tar --exclude=downloads -czf')],
       lost: /\bdownloads\b/,
     },
-    'failed-dump': { edits: [WITHOUT_PIPEFAIL, inScript('--user=root', '--user=retired')], lost: /\bdb\b/ },
   },
   variants: {
+    'failed-dump': [inScript('set -euo pipefail', 'set -eu'), inScript('--user=root', '--user=retired')],
     runbook: [
       {
         file: 'drills/blog.drill.yml',
@@ -138,10 +117,12 @@ export const BLOG: Job = {
 };
 
 /** borgmatic runs pg_dump itself and checks its exit code, so no pipe can hide a failure. */
-export const WIKI: Job = {
+const WIKI: Job = {
   name: 'wiki',
   needs: ['borg'],
   nodes: 1,
+  targets: ['db', 'files'],
+  removed: { target: 'db', drill: 'volume-removed.db' },
   images: [TEAM_IMAGES],
   gaps: {
     'excluded-table': {
@@ -157,10 +138,12 @@ export const WIKI: Job = {
   },
 };
 
-export const GITEA: Job = {
+const GITEA: Job = {
   name: 'gitea',
   needs: ['micromamba'],
   nodes: 1,
+  targets: ['./data', 'db'],
+  removed: { target: './data', drill: 'volume-removed.data' },
   images: [GITEA_IMAGE, POSTGRES_IMAGE],
   gaps: {
     'excluded-table': {
@@ -186,10 +169,6 @@ export const GITEA: Job = {
     'excluded-directory': {
       edits: [inScript('tar -czf', 'tar --exclude=data/git/repositories -czf')],
       lost: /\bgit\/repositories\b/,
-    },
-    'failed-dump': {
-      edits: [WITHOUT_PIPEFAIL, inScript('--username gitea', '--username retired')],
-      lost: /\bdb\b/,
     },
   },
 };

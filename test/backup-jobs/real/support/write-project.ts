@@ -7,13 +7,13 @@ import { writeImageArchive } from '../../../support/image-archive.ts';
 import type { Edit, Job } from './job.ts';
 
 export interface Project {
-  /** The name of the directory and of the drill: `shop`, or `shop-new-volume`. */
+  /** The name of the directory and of the drill: `shop`, or `shop-gaps`. */
   readonly name: string;
   readonly path: string;
   readonly drillFile: string;
 }
 
-/** @param change the name of one of the job's gaps or variants */
+/** @param change `gaps` for all of the job's gaps, or the name of a variant */
 export async function writeProject(parent: string, job: Job, change?: string): Promise<Project> {
   const name = change === undefined ? job.name : `${job.name}-${change}`;
   const path = join(parent, name);
@@ -28,8 +28,8 @@ export async function writeProject(parent: string, job: Job, change?: string): P
 }
 
 function editsOf({ name, gaps, variants }: Job, change: string): readonly Edit[] {
-  const edits = gaps[change]?.edits ?? variants?.[change];
-  if (!edits) throw new Error(`${name}: no gap or variant is called ${change}`);
+  const edits = change === 'gaps' ? Object.values(gaps).flatMap((gap) => gap.edits) : variants?.[change];
+  if (!edits) throw new Error(`${name}: no variant is called ${change}`);
   return edits;
 }
 
