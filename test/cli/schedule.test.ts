@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { listParts } from '../schedule/full/select.ts';
-import { patternsOf, PROJECTS, TIMES } from '../schedule/projects.ts';
-import { stepsAt } from '../schedule/steps.ts';
+import { patternsOf, PROJECTS } from '../schedule/projects.ts';
 import { ROOT, swarmDrill } from '../support/program.ts';
 
 /** Returns the files of tests below `cwd` that no project has. */
@@ -59,15 +58,16 @@ test('every pattern of the table finds a file', async () => {
     expect(globSync(`test/${pattern}.test.ts`, { cwd: ROOT }), pattern).not.toEqual([]);
 });
 
-test('every built-in drill has a tag that a step runs', async () => {
-  const commands = TIMES.flatMap(stepsAt).map(({ command }) => command);
+test('.ci/full runs every built-in drill once', async () => {
+  const commands = listParts(PROJECTS, ROOT, []).flatMap((part) => part.commands ?? []);
   const drills = JSON.parse((await swarmDrill('list', '--json')).stdout) as {
     name: string;
     tags: string[];
   }[];
   expect(drills.length).toBeGreaterThan(80);
-  const isRun = (tag: string): boolean => commands.includes(`npm run drill -- --tag ${tag}`);
-  expect(drills.filter(({ tags }) => !tags.some(isRun))).toEqual([]);
+  const countRuns = (tags: readonly string[]): number =>
+    commands.filter((command) => tags.some((tag) => command.includes(`--tag ${tag}`))).length;
+  expect(drills.filter(({ tags }) => countRuns(tags) !== 1)).toEqual([]);
 });
 
 test('the scripts are refused a time that the table does not have', async () => {

@@ -25,7 +25,10 @@ export interface Tests {
 /** Built-in drills, run with the command that users type. */
 export interface Drills {
   readonly when: Time;
-  readonly tag: string;
+  /** A drill runs once if it has any of them. */
+  readonly tags: readonly string[];
+  /** A project whose drills are among these, and which `.ci/full` leaves out in favour of this one. */
+  readonly includes?: string;
   /** Commands that look at the reports afterwards. */
   readonly afterwards?: readonly string[];
 }
@@ -56,6 +59,8 @@ const IN_LABS = { workers: 3 } as const;
 /** These end the labs of other tests with `clean`, fill a disk, or measure their share of the machine. */
 const ALONE = ['compose/give-way', 'compose/keep', 'dumps/full-disk', 'ipvs/*', 'jobs/*'];
 
+const CHECK_REPORTS = ['total-loss', 'single-manager'].map((drill) => `node .ci/check-report.mjs ${drill}`);
+
 /** Projects of one time run in this order, one after the other. */
 export const PROJECTS: Readonly<Record<string, Project>> = {
   // One built-in drill, where the machine has an engine or can start one.
@@ -85,8 +90,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   },
   'smoke-drills': {
     when: 'change',
-    tag: 'smoke',
-    afterwards: ['total-loss', 'single-manager'].map((drill) => `node .ci/check-report.mjs ${drill}`),
+    tags: ['smoke'],
+    afterwards: CHECK_REPORTS,
   },
 
   // Without a lab: what takes long and seldom changes, dumps with random options, and the pages in a browser.
@@ -112,11 +117,11 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   // An ordinary user with Docker and a registry: messages, pulls, drills, what stays; the containerd image store; untested versions.
   docker: { ...IN_LABS, when: 'full', files: ['docker/*'], env: { SWARM_DRILL_OFFLINE: '' } },
   alone: { when: 'full', files: ALONE, workers: 1, sharesLab: true },
-  'nightly-drills': { when: 'full', tag: 'nightly' },
-  'weekly-drills': {
+  'all-drills': {
     when: 'full',
-    tag: 'weekly',
-    afterwards: ['node .ci/versions-table.mjs reports/latest'],
+    tags: ['smoke', 'nightly', 'weekly'],
+    includes: 'smoke-drills',
+    afterwards: [...CHECK_REPORTS, 'node .ci/versions-table.mjs reports/latest'],
   },
 };
 

@@ -14,9 +14,9 @@ export function stepsAt(time: Time): Step[] {
 }
 
 export function stepsOf(name: string, project: Project): Step[] {
-  if ('tag' in project)
+  if ('tags' in project)
     return [
-      { name, command: `npm run drill -- --tag ${project.tag}` },
+      { name, command: `npm run drill -- ${project.tags.map((tag) => `--tag ${tag}`).join(' ')}` },
       ...(project.afterwards ?? []).map((command) => ({ name: `reports of ${name}`, command })),
     ];
   return [{ name, command: `npm test -- --project ${name}` }];

@@ -19,7 +19,11 @@ export function listParts(
   areas: readonly string[],
 ): Part[] {
   const isInArea = (text: string): boolean => areas.length === 0 || areas.some((area) => text.includes(area));
+  const included = Object.entries(projects).flatMap(([name, one]) =>
+    'tags' in one && isInArea(name) ? (one.includes ?? []) : [],
+  );
   return Object.entries(projects)
+    .filter(([project]) => !included.includes(project))
     .map(([project, one]): Part => {
       if (!('files' in one))
         return {
