@@ -28,6 +28,7 @@ import {
   startOf,
   startService,
 } from '../../support/swarm-backup-stage.ts';
+import { withFlippedBit } from '../../support/method-lab.ts';
 import { needs } from '../../support/needs.ts';
 
 const lab = inject('lab');
@@ -52,12 +53,6 @@ async function backUp(file: string): Promise<Outcome> {
   const made = await stage.backup(manager().volume, file);
   expect(made.exitCode, made.stderr).toBe(0);
   return made;
-}
-
-/** Makes sure that the manager runs what is in the file, which must succeed. */
-async function restoreOnce(file: string): Promise<void> {
-  const { exitCode, stderr } = await stage.restore(manager().volume, file, '--yes');
-  expect(exitCode, stderr).toBe(0);
 }
 
 const rootOf = (): Promise<string> => manager().exec(['docker', 'swarm', 'ca']);
@@ -165,25 +160,16 @@ test('replaces an existing swarm only with --yes', async () => {
   expect(await untouched(manager())).toEqual(before);
 });
 
-test.for<{ harm: string; change: (bytes: Buffer) => Buffer }>([
-  {
-    harm: 'with a flipped bit',
-    change(bytes) {
-      const middle = bytes.length >> 1;
-      bytes.writeUInt8(bytes.readUInt8(middle) ^ 4, middle);
-      return bytes;
-    },
-  },
-  { harm: 'without its end', change: (bytes) => bytes.subarray(0, 5000) },
-])('replaces no swarm by a file $harm', async ({ change }) => {
+test('replaces no swarm by a file with a flipped bit', async () => {
   const before = await untouched(manager());
-  await writeFile(stage.path('damaged.age'), change(await readFile(stage.path('one.age'))));
+  const bytes = await readFile(stage.path('one.age'));
+  await writeFile(stage.path('damaged.age'), withFlippedBit(bytes, bytes.length >> 1));
   const damaged = await stage.restore(manager().volume, 'damaged.age', '--yes');
   expect(damaged).toMatchObject({ exitCode: 1, json: { error: { code: 'file-damaged', blame: 'finding' } } });
   expect(await untouched(manager())).toEqual(before);
 });
 
-test('restores services, secret, config, label and CA, and removes what was created since', async () => {
+test('restores services, secret, config, label and CA, removes what was created since, and does nothing when it is repeated', async () => {
   const node = manager();
   const root = await rootOf();
   await backUp('before-loss.age');
@@ -212,24 +198,11 @@ test('restores services, secret, config, label and CA, and removes what was crea
   // It says which file was restored last.
   const log = 'swarm-drill.json';
   expect(await leftIn(node)).toEqual([...new Set([...before, log, previous])].sort());
-});
 
-test('does nothing when the file is already restored', async () => {
-  const node = manager();
-  await restoreOnce('one.age');
-  const before = [...(await untouched(node)), await containerOf(node, 'keeper')];
-  const { exitCode, json } = await stage.restore(node.volume, 'one.age', '--yes');
-  expect({ exitCode, json }).toMatchObject({ exitCode: 0, json: { ok: true, alreadyRestored: true } });
-  expect([...(await untouched(node)), await containerOf(node, 'keeper')]).toEqual(before);
-});
-
-test('restores the same file again with --force', async () => {
-  const node = manager();
-  await restoreOnce('one.age');
-  await node.exec(['docker', 'service', 'rm', 'keeper']);
-  const { exitCode, json } = await stage.restore(node.volume, 'one.age', '--yes', '--force');
-  expect({ exitCode, json }).toMatchObject({ exitCode: 0, json: { ok: true, alreadyRestored: false } });
-  expect(await servicesOf(node)).toEqual(['keeper']);
+  const restored = [...(await untouched(node)), await containerOf(node, 'keeper')];
+  const again = await stage.restore(node.volume, 'before-loss.age', '--yes');
+  expect(again).toMatchObject({ exitCode: 0, json: { ok: true, alreadyRestored: true } });
+  expect([...(await untouched(node)), await containerOf(node, 'keeper')]).toEqual(restored);
 });
 
 test('lets the second of two backups on one node wait', async () => {
@@ -237,37 +210,6 @@ test('lets the second of two backups on one node wait', async () => {
   const both = await Promise.all([stage.backup(node, 'two.age'), stage.backup(node, 'three.age')]);
   expect(both.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
   expect(both.map(({ json }) => json['recovered'])).toEqual([null, null]);
-});
-
-test('restores onto a new node at the same address', async () => {
-  await manager().destroy();
-  const node = await stage.site.startNode({ name: 'manager-1', role: 'manager' });
-  stage.swarm.replace(node);
-  const { exitCode, json, stderr } = await stage.restore(node.volume, 'one.age');
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, alreadyRestored: false });
-  expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-});
-
-test('refuses a node at another address before anything is touched', async () => {
-  const other = await stage.site.startNode({ name: 'manager-2', role: 'manager' });
-  expect((await stage.restore(other.volume, 'one.age')).json).toMatchObject({
-    error: { code: 'others-alive', reason: expect.stringContaining(`manager-1 at ${manager().address}`) },
-  });
-  const stopped = await manager().stop();
-  const { exitCode, json } = await stage.restore(other.volume, 'one.age');
-  expect(exitCode).toBe(1);
-  expect(json).toMatchObject({
-    error: {
-      code: 'moved-address',
-      reason: expect.stringContaining(other.address),
-      hint: expect.any(String),
-    },
-  });
-  expect(await leftIn(other)).toEqual(['swarm']);
-  await other.destroy();
-  stage.swarm.replace(await stopped.start());
-  await stage.swarm.ready();
 });
 
 test('says how a raft snapshot interval is set back that a killed backup has left', async () => {

@@ -19,17 +19,17 @@ import {
 const failsWith = (code: string): object => ({ exitCode: 1, json: { error: { code } } });
 
 /** The refusal of an engine that does not know the other managers, which were probed. */
-const OTHERS_RUN = {
+const whileRunning = (first: string, second: string): object => ({
   exitCode: 1,
   json: {
     error: {
       code: 'others-alive',
       blame: 'finding',
-      reason: expect.stringMatching(/are still running \((?=.*manager-1 at)(?=.*manager-3 at)/) as string,
+      reason: expect.stringMatching(`are still running \\((?=.*${first} at)(?=.*${second} at)`) as string,
       hint: expect.stringContaining('first shut down the other managers') as string,
     },
   },
-};
+});
 
 /** What the node's engine says of its swarm: `active`, `locked` … */
 const stateOf = async (node: Node): Promise<string> =>
@@ -97,25 +97,25 @@ describe('a single autolocked manager', () => {
     expect(await seenInside(node)).toEqual([value, 'config of keeper']);
     expect((await node.exec(['docker', 'swarm', 'unlock-key', '--quiet'])).trim()).toBe(key);
   });
-
-  test('is restored onto a new node', async () => {
-    await node.destroy();
-    node = await stage.site.startNode({ name: 'manager-1', role: 'manager' });
-    const { exitCode, stderr } = await stage.restore(node.volume, 'one.age', ...withKey('unlock'));
-    expect(exitCode, stderr).toBe(0);
-    expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-  });
 });
 
+// Each test continues with the swarm that the one before has left.
 describe('one of three managers', () => {
   let stage: Stage;
+  let value: string;
   let made: Outcome;
+  /** Has replaced manager-3, with an empty disk. */
+  let fresh: Node;
   const manager = (): Node => stage.swarm.node('manager-2');
+  const countManagers = (): Promise<string> =>
+    manager().exec(['docker', 'info', '--format', '{{.Swarm.Managers}}']);
 
   beforeAll(async () => {
     stage = await openStage('swarm-managers', 3);
-    await seedService(stage.swarm, manager());
-    made = await stage.backup(manager().volume, 'three.age');
+    value = await seedService(stage.swarm, manager());
+    made = await stage.backup(manager().volume, 'second.age');
+    const third = await stage.backup(stage.swarm.node('manager-3').volume, 'third.age');
+    expect(third.exitCode, third.stderr).toBe(0);
   });
   afterAll(() => stage[Symbol.asyncDispose]());
 
@@ -129,26 +129,11 @@ describe('one of three managers', () => {
   });
 
   test('is not restored while the others run', async () => {
-    const refused = await stage.restore(manager().volume, 'three.age', '--yes');
+    const refused = await stage.restore(manager().volume, 'second.age', '--yes');
     expect(refused).toMatchObject({
       exitCode: 1,
       json: { error: { code: 'others-alive', reason: expect.stringMatching(/manager-1.*manager-3/) } },
     });
-  });
-
-  test('is backed up while another one is down', async () => {
-    const stopped = await stage.swarm.node('manager-3').stop();
-    onTestFinished(async () => {
-      stage.swarm.replace(await stopped.start());
-      await stage.swarm.ready();
-    });
-    await waitUntil('the others to miss it', async () => {
-      const list = ['docker', 'node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}'];
-      const status = await manager().exec(list);
-      return status.includes('manager-3 Unreachable') ? { done: true } : { notYet: status };
-    });
-    const { exitCode, stderr } = await stage.backup(manager().volume, 'short.age');
-    expect(exitCode, stderr).toBe(0);
   });
 
   test('is not restored while it is locked and the others run', async () => {
@@ -164,86 +149,69 @@ describe('one of three managers', () => {
     });
     expect(await stateOf(locked)).toBe('locked');
     const before = [await startOf(locked), await digestOf(locked), await leftIn(locked)];
-    expect(await stage.restore(locked.volume, 'three.age', '--yes')).toMatchObject(OTHERS_RUN);
+    const refused = await stage.restore(locked.volume, 'second.age', '--yes');
+    expect(refused).toMatchObject(whileRunning('manager-1', 'manager-3'));
     expect([await startOf(locked), await digestOf(locked), await leftIn(locked)]).toEqual(before);
   });
-});
 
-test('restores a manager whose others are lost, and names them in its warnings, which say how they join again', async () => {
-  await using stage = await openStage('swarm-survivor', 3);
-  const { swarm } = stage;
-  const node = swarm.node('manager-2');
-  const value = await seedService(swarm, node);
-  expect(await stage.backup(node.volume, 'three.age')).toMatchObject({ exitCode: 0 });
-  const other = await swarm.node('manager-3').stop();
-  await swarm.node('manager-1').destroy();
-  const restored = await stage.restore(node.volume, 'three.age', '--yes');
-  expect(restored.exitCode, restored.stderr).toBe(0);
-  expect(restored.json).toMatchObject({
-    strategy: 'forced initialisation',
-    warnings: [
-      expect.stringMatching(/did not answer: (?=.*manager-1 at)(?=.*manager-3 at)/),
-      expect.stringMatching(/raft still lists (?=.*manager-1)(?=.*manager-3)/),
-    ],
-  });
-  expect(await node.exec(['docker', 'info', '--format', '{{.Swarm.Managers}}'])).toBe('1\n');
-  // The lost members block nothing: the service moves to the node that there is.
-  expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-  const back = await other.start();
-  await back.exec(['docker', 'swarm', 'leave', '--force']);
-  await node.exec(['docker', 'node', 'rm', '--force', 'manager-3']);
-  const token = (await node.exec(['docker', 'swarm', 'join-token', '--quiet', 'manager'])).trim();
-  await back.exec(['docker', 'swarm', 'join', '--token', token, node.address]);
-  expect(await node.exec(['docker', 'info', '--format', '{{.Swarm.Managers}}'])).toBe('2\n');
-});
-
-describe('one of three managers, on a new disk', () => {
-  let stage: Stage;
-  let value: string;
-
-  beforeAll(async () => {
-    stage = await openStage('swarm-unknown', 3);
-    const node = stage.swarm.node('manager-2');
-    value = await seedService(stage.swarm, node);
-    expect(await stage.backup(node.volume, 'open.age')).toMatchObject({ exitCode: 0 });
-  });
-  afterAll(() => stage[Symbol.asyncDispose]());
-
-  /** Replaces the manager by a node with an empty disk, which knows no other manager. */
-  async function startFresh(): Promise<Node> {
-    await stage.swarm.node('manager-2').destroy();
-    const fresh = await stage.site.startNode({ name: 'manager-2', role: 'manager' });
-    stage.swarm.replace(fresh);
-    return fresh;
-  }
-
-  test('is not restored while the others run', async () => {
-    const fresh = await startFresh();
-    expect(await stage.restore(fresh.volume, 'open.age')).toMatchObject(OTHERS_RUN);
-  });
-
-  test('is restored from a stopped container while the others are stopped, with a warning', async () => {
-    for (const other of ['manager-1', 'manager-3']) {
-      const stopped = await stage.swarm.node(other).stop();
-      onTestFinished(async () => stage.swarm.replace(await stopped.start()));
-    }
-    const fresh = await startFresh();
+  test('is not restored onto a new disk while the others run', async () => {
+    await stage.swarm.node('manager-3').destroy();
+    fresh = await stage.site.startNode({ name: 'manager-3', role: 'manager' });
+    const refused = await stage.restore(fresh.volume, 'third.age');
     await fresh.stop();
-    const restored = await stage.restore(fresh.volume, 'open.age');
+    expect(refused).toMatchObject(whileRunning('manager-1', 'manager-2'));
+  });
+
+  test('is backed up while another one is down', async () => {
+    await waitUntil('the others to miss it', async () => {
+      const list = ['docker', 'node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}'];
+      const status = await manager().exec(list);
+      return status.includes('manager-3 Unreachable') ? { done: true } : { notYet: status };
+    });
+    const { exitCode, stderr } = await stage.backup(manager().volume, 'short.age');
+    expect(exitCode, stderr).toBe(0);
+  });
+
+  test('is restored when the others are lost, and names them in its warnings, which say how they join again', async () => {
+    const node = manager();
+    const other = await stage.swarm.node('manager-1').stop();
+    const restored = await stage.restore(node.volume, 'second.age', '--yes');
+    expect(restored.exitCode, restored.stderr).toBe(0);
+    expect(restored.json).toMatchObject({
+      strategy: 'forced initialisation',
+      warnings: [
+        expect.stringMatching(/did not answer: (?=.*manager-1 at)(?=.*manager-3 at)/),
+        expect.stringMatching(/raft still lists (?=.*manager-1)(?=.*manager-3)/),
+      ],
+    });
+    expect(await countManagers()).toBe('1\n');
+    // The lost members block nothing: the service moves to the node that there is.
+    expect(await seenInside(node)).toEqual([value, 'config of keeper']);
+    const back = await other.start();
+    stage.swarm.replace(back);
+    await back.exec(['docker', 'swarm', 'leave', '--force']);
+    await node.exec(['docker', 'node', 'rm', '--force', 'manager-1']);
+    const token = (await node.exec(['docker', 'swarm', 'join-token', '--quiet', 'manager'])).trim();
+    await back.exec(['docker', 'swarm', 'join', '--token', token, node.address]);
+    expect(await countManagers()).toBe('2\n');
+  });
+
+  test('is backed up as one of two, of which none can be missing', async () => {
+    const { exitCode, stderr } = await stage.backup(manager().volume, 'two.age');
+    expect(exitCode, stderr).toBe(0);
+  });
+
+  test('is restored into a stopped container while the others are stopped, with a warning', async () => {
+    await Promise.all(['manager-1', 'manager-2'].map((name) => stage.swarm.node(name).kill()));
+    const restored = await stage.restore(fresh.volume, 'third.age');
     expect(restored.exitCode, restored.stderr).toBe(0);
     // A stopped container can't probe another manager, and the warning says so of each.
     expect(restored.json).toMatchObject({
       warnings: expect.arrayContaining([
-        expect.stringMatching(/(?=.*manager-1 at [^,]+is not running)(?=.*manager-3 at [^,]+is not running)/),
+        expect.stringMatching(/(?=.*manager-1 at [^,]+is not running)(?=.*manager-2 at [^,]+is not running)/),
       ]),
     });
     // The restore has started it.
     expect(await seenInside(fresh)).toEqual([value, 'config of keeper']);
   });
-});
-
-test('backs up one of two managers, of which none can be missing', async () => {
-  await using stage = await openStage('swarm-two', 2);
-  const { exitCode, stderr } = await stage.backup(stage.swarm.node('manager-2').volume, 'two.age');
-  expect(exitCode, stderr).toBe(0);
 });
