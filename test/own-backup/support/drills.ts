@@ -1,5 +1,7 @@
 // Runs drills of the shop as its owner does, in one run, and gives their reports.
 import { DrillRun } from '../../support/drill-run.ts';
+import { reasonsOf } from '../../support/findings.ts';
+import type { Reason } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 
 /**
@@ -20,3 +22,11 @@ export async function runDrills<N extends string>(
   await look(run.reports);
   return Object.fromEntries(names.map((name, index) => [name, reports[index]])) as Record<N, Report>;
 }
+
+/** Returns the faults and doubts of which each alone would keep the drill from being green. */
+export const objectionsOf = ({ checks }: Report): Reason[] =>
+  checks
+    .filter(({ required, result }) => required && result !== 'pass')
+    .flatMap((check) =>
+      reasonsOf(check).filter(({ is }) => is === 'doubt' || (is === 'fault' && check.result === 'fail')),
+    );
