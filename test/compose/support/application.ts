@@ -40,3 +40,23 @@ export const project = (mode: string, more: Files = {}): Project => ({
   backup: { 'media/note.txt': 'a note', 'media/mode': mode, ...more },
   drill: { restore: { media: { files: '/media' } }, expect: [NOTE], rto: '50s' },
 });
+
+/** The application with a volume of its own. Docker chooses the port of the host. */
+export const appWith = (volume: string) => ({
+  ...app,
+  restart: 'always',
+  volumes: [`${volume}:/media`],
+  ports: ['3000'],
+});
+
+/** Each top directory of the backup is restored into the volume of its name. */
+export function withVolumes(services: object, more: Files): Project {
+  const backup = { 'media/note.txt': 'a note', ...more };
+  const names = [...new Set(Object.keys(backup).map((path) => path.replace(/\/.*/, '')))];
+  const volumes = Object.fromEntries(names.map((name) => [name, null]));
+  const restore = Object.fromEntries(names.map((name) => [name, { files: `/${name}` }]));
+  return { files: { 'compose.yml': { services, volumes } }, backup, drill: { restore, expect: [NOTE] } };
+}
+
+export const ONLY_WITH_DATA = { workedBefore: false, worksOnEmptyVolumes: true };
+export const FAILING_PAGE = { port: 3000, status: 500, error: 'Error: the plugin is not compatible' };
