@@ -15,10 +15,14 @@ declare module 'vitest' {
 /** Returns the tear-down. The first run builds each image for minutes, so the lab has only those that the selected files need. */
 export default async function shareLab(project: TestProject): Promise<() => Promise<void>> {
   const selected = project.vitest.state.getPaths();
-  const runs = (area: string): boolean => selected.some((file) => file.includes(`/test/${area}/`));
+  const runs = (...areas: string[]): boolean =>
+    selected.some((file) => areas.some((area) => file.includes(`/test/${area}`)));
   const lab = await openLab({
-    images: [...workloadImages, ...(runs('methods') ? [mariadbImage, mysqlImage] : [])],
-    engineVersions: runs('scenarios') || runs('facts') ? ENGINE_VERSIONS : [],
+    images: [
+      ...workloadImages,
+      ...(runs('methods/mariadb/', 'methods/dumps/') ? [mariadbImage, mysqlImage] : []),
+    ],
+    engineVersions: runs('scenarios/versions', 'facts/') ? ENGINE_VERSIONS : [],
     progress: (doing) => console.error(`lab: ${doing}`),
   }).catch((cause: unknown) => {
     throw new Error(describeError(cause), { cause });
