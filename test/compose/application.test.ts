@@ -17,7 +17,7 @@ import {
   project,
   withVolumes,
 } from './support/application.ts';
-import { type Project, writeProject } from './support/projects.ts';
+import { outcome, type Project, writeProject } from './support/projects.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -48,6 +48,11 @@ db.executemany("INSERT INTO scan VALUES (?, ?, ?)", [(n, f"scans/anna-hunter-{n}
 db.commit()
 db.close()`;
 
+const withTcp = ({ drill, ...rest }: Project): Project => ({
+  ...rest,
+  drill: { ...drill, expect: [NOTE, { tcp: ':3000' }] },
+});
+
 /** Each fault has a service or a volume of its own. */
 const DAMAGED = withVolumes(
   {
@@ -64,13 +69,14 @@ const DAMAGED = withVolumes(
   },
 );
 
-let reports: Readonly<Record<'damaged' | 'runbook', Report>>;
+let reports: Readonly<Record<'damaged' | 'runbook' | 'loop', Report>>;
 let naming = 'not looked for';
 
 beforeAll(async () => {
   const drills = {
     damaged: await writeProject(shop, 'damaged', { ...DAMAGED, drill: { ...DAMAGED.drill, rto: '3m' } }),
     runbook: await writeProject(shop, 'runbook', byRunbook('runbook', project('fails', ZEROS))),
+    loop: await writeProject(shop, 'loop', withTcp(project('ends'))),
   };
   await execa('python3', ['-c', ROWS, join(shop.data, 'damaged/stale/app.db')]);
   for (let id = 1; id <= 19; id++)
@@ -132,6 +138,12 @@ test.for<[string, ExpectedFinding]>([
 ])('%s', ([, finding]) => {
   expect(reports.damaged.verdict).toBe('not-recovered');
   expectFinding(objectionsOf(reports.damaged), finding, reports.damaged.reason);
+});
+
+test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
+  expect(outcome(reports.loop)).toMatch(
+    /^not-recovered: .*the log of service "app" says "the database is of a newer version"/,
+  );
 });
 
 test('names an empty folder, and records the newest file of a volume', () => {
