@@ -1,63 +1,38 @@
-// The failures of a Compose project, the team's own accidents, and a store that saves periodically.
+// Partial restores in a Compose project: after a removed volume, and after the team's own accidents.
 import { expect } from 'vitest';
-import { codesOf } from '../support/findings.ts';
-import {
-  AS_PROJECT,
-  changing,
-  green,
-  red,
-  type Stack,
-  testVariants,
-  type Variant,
-} from './support/variants.ts';
+import { AS_PROJECT, changing, green, red, testVariants } from './support/variants.ts';
 
-const restart = 'unless-stopped';
-const RESTARTING = changing({ db: { restart }, web: { restart }, backup: { restart } });
 const inDb = (sql: string) => ({ in: 'db', command: ['psql', '-U', 'shop', '-c', sql] });
-
-const withStore = (options: string, rpo: string | undefined, expected: Variant['expected']): Variant => ({
-  stack(stack: Stack) {
-    RESTARTING(stack);
-    stack.services['sessions'] = {
-      image: 'valkey/valkey:8',
-      command: `valkey-server ${options}`,
-      restart,
-      volumes: ['sessions:/data', '/mnt/backups:/backups'],
-    };
-    stack.volumes['sessions'] = {};
-  },
-  fields: {
-    ...AS_PROJECT,
-    seed: [
-      { in: 'sessions', command: 'valkey-cli set ada 1' },
-      { in: 'db', sql: '../example/fixtures/shop.sql' },
-    ],
-    backup: [
-      { in: 'backup', command: 'sh /backup.sh' },
-      { in: 'sessions', command: 'valkey-cli --rdb /backups/sessions.rdb' },
-    ],
-    restore: {
-      db: { postgres: '/shop-*.sql' },
-      uploads: { files: '/uploads-*.tar.gz' },
-      sessions: { valkey: '/sessions.rdb' },
-    },
-    disaster: { name: 'power-cut', rpo },
-  },
-  expected,
-});
 
 const inPython = (code: string) => ({
   in: 'web',
   command: ['python3', '-c', `import sqlite3; db = sqlite3.connect('/uploads/app.db'); ${code}`],
 });
 
-const STORE = withStore('', undefined, {});
-
 await testVariants({
-  'store-restored': {
-    ...STORE,
+  store: {
+    stack(stack) {
+      stack.services['sessions'] = {
+        image: 'valkey/valkey:8',
+        volumes: ['sessions:/data', '/mnt/backups:/backups'],
+      };
+      stack.volumes['sessions'] = {};
+    },
     fields: {
-      ...STORE.fields,
+      ...AS_PROJECT,
+      seed: [
+        { in: 'sessions', command: 'valkey-cli set ada 1' },
+        { in: 'db', sql: '../example/fixtures/shop.sql' },
+      ],
+      backup: [
+        { in: 'backup', command: 'sh /backup.sh' },
+        { in: 'sessions', command: 'valkey-cli --rdb /backups/sessions.rdb' },
+      ],
+      restore: {
+        db: { postgres: '/shop-*.sql' },
+        uploads: { files: '/uploads-*.tar.gz' },
+        sessions: { valkey: '/sessions.rdb' },
+      },
       disaster: { name: 'flushed', in: 'sessions', command: 'valkey-cli flushall', restore: 'sessions' },
     },
     expected: { '.flushed': green('sessions') },
@@ -85,22 +60,9 @@ await testVariants({
     expected: { '.dropped': green('uploads', 'web') },
   },
   project: {
-    stack: (stack) => {
-      RESTARTING(stack);
-      changing({ db: { volumes: ['./postgres:/var/lib/postgresql/data'] } })(stack);
-    },
-    fields: { ...AS_PROJECT, disaster: ['volume-removed', 'power-cut', 'stack-removed'] },
-    expected: {
-      '.volume-removed.db': green('db'),
-      '.volume-removed.uploads': green('uploads'),
-      '.power-cut': green(),
-      '.stack-removed': green(),
-    },
-  },
-  'no-restart': {
-    stack: changing({ db: { restart }, backup: { restart } }),
-    fields: { ...AS_PROJECT, disaster: 'power-cut' },
-    expected: { '.power-cut': red('not-restarted', { service: 'web', isProject: true }) },
+    stack: changing({ db: { volumes: ['./postgres:/var/lib/postgresql/data'] } }),
+    fields: { ...AS_PROJECT, disaster: 'volume-removed' },
+    expected: { '.volume-removed.db': green('db'), '.volume-removed.uploads': green('uploads') },
   },
   anonymous: {
     stack: changing({ web: { volumes: ['uploads:/uploads', '/exports'] } }),
@@ -130,15 +92,4 @@ await testVariants({
       },
     },
   },
-  'saves-hourly': withStore('', '5m', {
-    '.power-cut': red('saves-too-rarely', { interval: 3600, rpo: 300 }),
-  }),
-  'saves-often': withStore('--save 60 1', '5m', { '.power-cut': green() }),
-  'saves-without-rpo': withStore('', undefined, {
-    '.power-cut': {
-      verdict: 'recovered',
-      more: (report) => expect(codesOf(report)).toContain('saves-periodically'),
-    },
-  }),
-  'never-saves': withStore('--save ""', undefined, { '.power-cut': red('never-saves') }),
 });

@@ -7,6 +7,7 @@ import { writeExample } from '../../../src/operations/init/example/write-example
 import type { Verdict } from '../../../src/drill/verdict/verdict.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { drillAll, projectsDirectory, type Run } from '../../backup-jobs/real/support/drill.ts';
+import { type ExpectedFinding, expectFinding } from '../../support/expected-finding.ts';
 import { reasonsOf } from '../../support/findings.ts';
 import { ROOT } from '../../support/program.ts';
 
@@ -34,6 +35,8 @@ export interface Expected {
   readonly verdict: Verdict;
   /** The first finding. The reason has to begin with its text. */
   readonly finding?: { readonly code: string; readonly subject?: unknown; readonly params: Fields };
+  /** Further findings, in any order. */
+  readonly others?: readonly ExpectedFinding[];
   readonly more?: (report: Report) => unknown;
 }
 
@@ -66,13 +69,14 @@ export async function testVariants(all: Readonly<Record<string, Variant>>): Prom
     );
   });
   for (const [name, { expected }] of variants)
-    for (const [suffix, { verdict, finding, more }] of Object.entries(expected))
+    for (const [suffix, { verdict, finding, others = [], more }] of Object.entries(expected))
       test(`${name}${suffix} is ${verdict}`, async () => {
         const report = await run.readReport(name + suffix);
         expect(report.verdict, report.reason).toBe(verdict);
         const [first] = reasonsOf(report).filter(({ is }) => is === 'fault');
         if (finding) expect(first, report.reason).toMatchObject(finding);
         if (finding) expect(report.reason.slice(0, first?.text.length)).toBe(first?.text);
+        for (const other of others) expectFinding(reasonsOf(report), other, report.reason);
         await more?.(report);
       });
 }
