@@ -24,7 +24,7 @@ const MIB = Number(process.env['GIB'] ?? 2) * 1024;
 /** Of 200 bytes each. */
 const ROWS = Math.round(((MIB / 4) * 2 ** 20) / 200);
 
-const PROGRAM = '/mnt/program/src/cli/main.ts';
+const PROGRAM = '/mnt/program/lib/cli/main.ts';
 
 const WRITE = `head -c ${Math.round(MIB * 0.75)}M /dev/urandom | split -b 500k -a 5 - production/uploads/
 {

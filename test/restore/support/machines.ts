@@ -39,7 +39,7 @@ const RECIPE: ImageRecipe = {
 };
 
 const PROGRAM =
-  '#!/bin/sh\nNODE_COMPILE_CACHE=/var/tmp/compiled-$(id -u) exec /mnt/node /mnt/program/src/cli/main.ts "$@"\n';
+  '#!/bin/sh\nNODE_COMPILE_CACHE=/var/tmp/compiled-$(id -u) exec /mnt/node /mnt/program/lib/cli/main.ts "$@"\n';
 
 const SET_UP = `useradd --create-home --uid 4242 --groups docker --password '*' ann
 install /mnt/swarm-drill /usr/local/bin/
@@ -110,7 +110,9 @@ export class Hoster implements AsyncDisposable {
     await Promise.all([
       ensureImage(engine, RECIPE, 'debian'),
       hoster.link(process.execPath, 'node'),
-      ...['package.json', 'src', 'docs', 'node_modules'].map((name) =>
+      // Without a directory `src`, the program behaves as an installed package.
+      hoster.link(join(ROOT, 'src'), 'program/lib'),
+      ...['package.json', 'docs', 'node_modules'].map((name) =>
         hoster.link(join(ROOT, name), `program/${name}`),
       ),
       // Root would build them from Debian's packages.
