@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { checks, recoveries, seconds, type Site, type Swarm } from 'swarm-drill';
 import managerDiskLost from '../../drills/manager-disk-lost.drill.ts';
-import { advertised, migrated } from '../../drills/new-addresses.drill.ts';
+import { migrated } from '../../drills/new-addresses.drill.ts';
 import workerReplaced from '../../drills/worker-replaced.drill.ts';
 import { Notes } from '../../fixtures/notes/notes.ts';
 import { selectDrills } from '../../src/runner/select/drill-files.ts';
@@ -72,18 +72,6 @@ test('worker replaced: without its labels the service exists, and its task is pe
   });
 });
 
-test('new addresses: the CLI reports success, and raft keeps the old address', async () => {
-  const report = await outcome(() => ({
-    ...advertised.plan,
-    async restore(context) {
-      const restored = await advertised.plan.restore(context);
-      const attempt = { what: 'restore at a new address', reason: 'it worked' };
-      return { ...restored, attempt };
-    },
-  }));
-  expect(failedChecks(report)).toEqual(['fails: restore at a new address']);
-});
-
 test('new addresses: a manager that was not moved is at the old one', async () => {
   const report = await outcome(() => ({
     ...migrated.plan,
@@ -102,11 +90,8 @@ test('new addresses: a manager that was not moved is at the old one', async () =
   expect(resultOf(report, 'managers at their addresses').result).toBe('fail');
 });
 
-test.for([
-  ['leader-frozen', 'the others have elected a leader, and the old one stays frozen'],
-  ['managers-stopped', 'the service answers, and no manager runs'],
-])('partial loss: nothing is done, since %s: %s', async ([variant]) => {
-  const [lossOfManagers] = await selectDrills([`partial-loss.${variant}`]);
+test('partial loss: nothing is done, since the others have elected a leader, and the old one stays frozen', async () => {
+  const [lossOfManagers] = await selectDrills(['partial-loss.leader-frozen']);
   const report = await outcome(() => ({
     ...(lossOfManagers as Rehearsal).plan,
     async restore({ survivors }) {

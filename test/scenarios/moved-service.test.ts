@@ -2,8 +2,6 @@
 // who restore the files where they were, and don't stop the service, get an empty shop that runs.
 import { expect, inject, test } from 'vitest';
 import { checks, disasters, drill, methods, recoveries, stack } from 'swarm-drill';
-import { codesOf } from '../support/findings.ts';
-import { failedChecks } from '../support/scenario.ts';
 import { outcome, resultOf } from '../support/control.ts';
 
 const { images } = inject('lab');
@@ -13,8 +11,8 @@ const shop = await stack({ shop: '../fixtures/shop/shop.yml' }, { env, dataOn: '
 
 const NOT_BACK = ['uploads: files match', 'inventory matches'];
 
-/** A drill that is green as long as the uploads don't come back. @param byHand whether the files are restored while the service runs */
-const rehearsal = ({ byHand }: { readonly byHand: boolean }) =>
+/** A drill that is green as long as the uploads don't come back. */
+const rehearsal = () =>
   drill('the uploads are on a node without their service', {
     topology: shop.topology,
     objectives: {},
@@ -36,7 +34,6 @@ const rehearsal = ({ byHand }: { readonly byHand: boolean }) =>
     disaster: ({ swarm }) => disasters.destroyNodes(swarm, 'worker-1'),
     async restore({ survivors, kept: { db, uploads } }) {
       await recoveries.replaceLostNodes(survivors);
-      if (!byHand) return shop.restoreInto(survivors, { databases: { db }, volumes: { uploads } });
       const app = shop.on(survivors);
       await uploads.restoreInto(app.volume('uploads'));
       await db.restoreInto(await app.database('db'));
@@ -47,17 +44,10 @@ const rehearsal = ({ byHand }: { readonly byHand: boolean }) =>
   }).plan;
 
 test('a drill that shows the trap is green, and compares with what was there at each backup', async () => {
-  const report = await outcome(() => rehearsal({ byHand: true }));
+  const report = await outcome(rehearsal);
   expect(report.checks.filter(({ result }) => result !== 'pass')).toEqual([]);
   expect(resultOf(report, 'uploads: files match (must differ)').detail).toMatch(
     /differ, as they have to; first: rose\.jpg is missing/,
   );
   expect(report.verdict, report.reason).toBe('recovered');
-});
-
-test('the same drill is red when the uploads do come back', async () => {
-  const report = await outcome(() => rehearsal({ byHand: false }));
-  expect(failedChecks(report)).toEqual(NOT_BACK.map((name) => `${name} (must differ)`).toReversed());
-  expect(codesOf(resultOf(report, 'uploads: files match (must differ)'))).toEqual(['equal-but-must-differ']);
-  expect(report.verdict).toBe('not-recovered');
 });

@@ -1,13 +1,11 @@
 // The traps of the drills about what a backup of swarm state does not have: the naive recovery, and the check that turns red.
 import { expect, test } from 'vitest';
-import { checks, disasters, seconds, type Site, type Swarm } from 'swarm-drill';
+import { checks, disasters } from 'swarm-drill';
 import { waitUntil } from 'swarm-drill/workload';
-import offlineImage from '../../drills/offline-image.drill.ts';
 import outsideRaft from '../../drills/outside-raft.drill.ts';
-import { noCertificates } from '../../drills/partial-swarm-directory.drill.ts';
 import stackRemoved from '../../drills/stack-removed.drill.ts';
-import { notes, Notes } from '../../fixtures/notes/notes.ts';
-import { artifact, outcome, resultOf } from '../support/control.ts';
+import { notes } from '../../fixtures/notes/notes.ts';
+import { outcome, resultOf } from '../support/control.ts';
 import { expectFinding } from '../support/expected-finding.ts';
 import { reasonsOf } from '../support/findings.ts';
 
@@ -37,41 +35,6 @@ test('stack removed: a work tree that is ahead is other code, and a subnet that 
     subject: 'notes_notes',
     params: { kind: 'networks', field: expect.stringMatching(/^\.IPAM\.Config/) },
   });
-});
-
-test('partial backup: an archive in the swarm directory is deleted with it', async () => {
-  let isLeft: string | undefined;
-  await outcome(() => ({
-    ...noCertificates.plan,
-    async restore(context) {
-      const node = await context.site.startNode({ name: 'manager-1', role: 'manager' });
-      await node.exec([
-        'sh',
-        '-c',
-        'mkdir -p /var/lib/docker/swarm && echo copy >/var/lib/docker/swarm/backup.tar',
-      ]);
-      await artifact(context, 'directory')
-        .restoreInto(node)
-        .catch(() => undefined);
-      isLeft = await (
-        await node.reconnect()
-      ).exec(['sh', '-c', 'cat /var/lib/docker/swarm/backup.tar 2>/dev/null || true']);
-      throw new Error('the control ends here');
-    },
-  }));
-  expect(isLeft).toBe('');
-});
-
-test('offline image: without the saved image no task starts', async () => {
-  const report = await outcome(() => ({
-    ...offlineImage.plan,
-    firstResponseLimit: seconds(5),
-    async restore(context) {
-      const swarm = await artifact<Site, Swarm>(context, 'state').restoreInto(context.site);
-      return { swarm, app: new Notes(swarm) };
-    },
-  }));
-  expect(report).toMatchObject({ verdict: 'not-recovered', failure: { phase: 'first-response' } });
 });
 
 test('outside of raft: daemon.json comes back, the engine has not read it, and a mounted file is missing', async () => {

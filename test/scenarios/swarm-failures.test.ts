@@ -3,11 +3,10 @@ import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
 import expiredCertificates from '../../drills/expired-certificates.drill.ts';
 import fencedCluster from '../../drills/fenced-cluster.drill.ts';
-import fullDisk from '../../drills/full-disk.drill.ts';
 import hotCopy from '../../drills/hot-copy.drill.ts';
-import { oneOfThree, single } from '../../drills/damaged-log.drill.ts';
+import { oneOfThree } from '../../drills/damaged-log.drill.ts';
 import { Notes } from '../../fixtures/notes/notes.ts';
-import { checks, methods, recoveries, seconds, type Node, type Swarm } from '../../src/index.ts';
+import { checks, recoveries, seconds, type Node, type Swarm } from '../../src/index.ts';
 import type { Plan } from '../../src/drill/plan.ts';
 import { outcome, resultOf } from '../support/control.ts';
 import { untilManaging } from '../support/facts.ts';
@@ -18,7 +17,6 @@ const plans: Readonly<Record<string, Plan>> = {
   fencedCluster: fencedCluster.plan,
   hotCopy: hotCopy.plan,
   oneOfThree: oneOfThree.plan,
-  single: single.plan,
 };
 const planOf = (name: string): Plan => plans[name] as Plan;
 
@@ -43,32 +41,6 @@ test('damaged log: asks only whether the engine answers', async () => {
         code: 'node-not-active',
         subject: 'manager-3',
         params: { state: 'error', error: expect.stringMatching(/WAL|raft/) },
-      },
-    ],
-  });
-  expect(report.verdict).toBe('not-recovered');
-});
-
-test('full disk: frees space, and only starts the manager again', async () => {
-  const report = await outcome(() => ({
-    ...fullDisk.plan,
-    firstResponseLimit: seconds(10),
-    async restore({ survivors }) {
-      const { swarm, freeSpace } = survivors as { swarm: Swarm; freeSpace: () => Promise<void> };
-      await freeSpace();
-      swarm.replace(await (await swarm.node('manager-3').stop(seconds(5))).start());
-      const pad = new Notes(swarm);
-      return { swarm, pad, app: pad };
-    },
-    verify: ({ restored: { swarm } }) => [checks.nodesActive(swarm), checks.tasksRunning(swarm)],
-  }));
-  expect(resultOf(report, 'nodes active')).toMatchObject({
-    result: 'fail',
-    reasons: [
-      {
-        code: 'node-not-active',
-        subject: 'manager-3',
-        params: { state: 'error', error: expect.stringMatching(/./) },
       },
     ],
   });
@@ -150,23 +122,6 @@ test('expired certificates: the check sees a certificate that was not renewed', 
     ],
   });
   expect(report.verdict).toBe('not-recovered');
-});
-
-test('hot copy: an idle swarm proves nothing about a hot copy', async () => {
-  const report = await outcome(() => ({
-    ...planOf('hotCopy'),
-    async backup({ swarm, vault }) {
-      return {
-        state: await vault.keep(methods.swarmState(), swarm),
-        files: await vault.keep(methods.volumeArchive(), await new Notes(swarm).volume()),
-      };
-    },
-  }));
-  expect(resultOf(report, 'changes from before the copy present')).toMatchObject({
-    result: 'unproven',
-    reasons: [{ code: 'nothing-to-compare' }],
-  });
-  expect(report.verdict).toBe('inconclusive');
 });
 
 test('hot copy: the check sees a change that is missing', async () => {

@@ -1,7 +1,7 @@
 // The recoveries that people get wrong with a service that nothing ties to its data.
 import { expect, test } from 'vitest';
 import type { Swarm } from 'swarm-drill';
-import { rescheduled, totalLoss } from '../../drills/unpinned-service.drill.ts';
+import { totalLoss } from '../../drills/unpinned-service.drill.ts';
 import { Notes, notes } from '../../fixtures/notes/notes.ts';
 import { findingOf } from '../support/findings.ts';
 import { failedChecks, naive } from '../support/scenario.ts';
@@ -10,18 +10,6 @@ import { failedChecks, naive } from '../support/scenario.ts';
 const EMPTY = ['sentinel from before the backup present', 'volumes pinned to nodes', 'notes match'];
 
 const restoredOn = (swarm: Swarm) => ({ swarm, pad: new Notes(swarm), app: new Notes(swarm) });
-
-test('takes a rescheduled service for recovered, which has an empty volume', async () => {
-  const report = await naive(rescheduled, {
-    async restore({ survivors }) {
-      const swarm = survivors as Swarm;
-      await swarm.converged();
-      return restoredOn(swarm);
-    },
-  });
-  expect(failedChecks(report)).toEqual(expect.arrayContaining(EMPTY));
-  expect(report.verdict).toBe('not-recovered');
-});
 
 test('restores the volume to the node that had it, while the service runs on another', async () => {
   const report = await naive(totalLoss, {

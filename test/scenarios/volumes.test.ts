@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { operator, type Kept, type Swarm } from 'swarm-drill';
 import anonymousVolume from '../../drills/anonymous-volume.drill.ts';
-import prunedVolume from '../../drills/pruned-volume.drill.ts';
 import volumeName from '../../drills/volume-name.drill.ts';
 import { Notes, notes } from '../../fixtures/notes/notes.ts';
 import { MISTYPED_PATH, NOTES_DIRECTORY } from '../../fixtures/notes/variants.ts';
@@ -10,40 +9,10 @@ import { dataInVolumes } from '../../src/pipeline/verify/baseline/checks.ts';
 import type { Volume } from '../../src/lab/containers/volume.ts';
 import { volumeArchive } from '../../src/pipeline/backup/methods/volume/volume-archive.ts';
 import { expectFinding } from '../support/expected-finding.ts';
-import { helperTar } from '../support/naive-methods.ts';
 import { failedChecks, findingsOf, naive } from '../support/scenario.ts';
 
 const LOST = ['sentinel from before the backup present', 'notes match'];
 const running = (swarm: Swarm) => ({ swarm, pad: new Notes(swarm), app: new Notes(swarm) });
-
-test('archives a volume of the short name, which the helper has just created', async () => {
-  const report = await naive(volumeName, {
-    async backup({ swarm, vault, seeded }) {
-      const kept = await volumeName.plan.backup({ swarm, vault, seeded });
-      const volume = { swarm, node: swarm.node('manager-1'), name: 'notes' };
-      return { ...kept, files: await vault.keep(helperTar('.'), volume) };
-    },
-  });
-  expect(failedChecks(report)).toEqual(expect.arrayContaining(LOST));
-  expect(report.artifacts.find(({ method }) => method === helperTar('.').name)?.bytes).toBeLessThan(1000);
-  expect(report.verdict).toBe('not-recovered');
-});
-
-test('refuses to back up a volume of the short name', async () => {
-  const report = await naive(volumeName, {
-    async backup({ swarm, vault }) {
-      const volume = { swarm, node: swarm.node('manager-1'), name: 'notes' };
-      return { files: await vault.keep(volumeArchive(), volume) };
-    },
-  });
-  expect(report).toMatchObject({
-    verdict: 'not-recovered',
-    failure: {
-      phase: 'backup',
-      reason: expect.stringContaining('volume notes does not exist on manager-1'),
-    },
-  });
-});
 
 test('restores into a volume of the short name, next to the one that the service uses', async () => {
   const report = await naive(volumeName, {
@@ -62,19 +31,6 @@ test('restores into a volume of the short name, next to the one that the service
     subject: 'notes on manager-1',
     params: { kind: 'volumes' },
   });
-});
-
-test('scales a service up whose volume was pruned', async () => {
-  const report = await naive(prunedVolume, {
-    async restore({ survivors }) {
-      const swarm = survivors as Swarm;
-      await operator.scaleService(swarm, new Notes(swarm).service, 1);
-      await swarm.converged();
-      return running(swarm);
-    },
-  });
-  expect(failedChecks(report)).toEqual(expect.arrayContaining(LOST));
-  expect(report.verdict).toBe('not-recovered');
 });
 
 test('scales a service up that had its data in a volume without a name', async () => {

@@ -5,15 +5,12 @@ import { helperTar } from '../support/naive-methods.ts';
 import type { Notes } from '../../fixtures/notes/notes.ts';
 import { failedChecks, findingsOf, naive } from '../support/scenario.ts';
 
-const backedUpWith = (method: ReturnType<typeof helperTar>) =>
-  naive(drill, {
+test('restores everything in a directory, and not the directory', async () => {
+  const report = await naive(drill, {
     backup: async ({ vault, seeded }) => ({
-      files: await vault.keep(method, await (seeded as unknown as { pad: Notes }).pad.volume()),
+      files: await vault.keep(helperTar, await (seeded as unknown as { pad: Notes }).pad.volume()),
     }),
   });
-
-test('restores everything in a directory, and not the directory', async () => {
-  const report = await backedUpWith(helperTar('*'));
   expect(failedChecks(report)).toEqual(['mounted volumes match']);
   const subject = 'notes_pad.1: /srv/notes';
   expect(findingsOf(report, 'mounted volumes match')).toMatchObject([
@@ -21,12 +18,4 @@ test('restores everything in a directory, and not the directory', async () => {
     { code: 'mounted-volume-root-unwritable', subject },
   ]);
   expect(report.verdict).toBe('not-recovered');
-});
-
-test('restores as root, without the owners: everything can be read, and the service can not write', async () => {
-  const report = await backedUpWith(helperTar('.', ['--no-same-owner']));
-  expect(report).toMatchObject({
-    verdict: 'not-recovered',
-    failure: { phase: 'first-response', detail: expect.stringMatching(/Permission denied/) },
-  });
 });

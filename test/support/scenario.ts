@@ -19,7 +19,3 @@ export const failedChecks = ({ checks }: Report): string[] =>
 /** Returns the findings of the check of that name. */
 export const findingsOf = ({ checks }: Report, name: string): Reason[] =>
   reasonsOf(checks.find((check) => check.name === name));
-
-/** Returns the differences that the check of that name found, for texts without a code. */
-export const differencesOf = ({ checks }: Report, name: string): readonly string[] =>
-  checks.find((check) => check.name === name)?.differences ?? [];
