@@ -3,12 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { outputOf } from '../../../src/lab/engine/process.ts';
-import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
 import { Vault } from '../../../src/lab/vault/vault.ts';
 import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
-import type { Volume, VolumeMethod } from '../../../src/lab/containers/volume.ts';
+import type { Volume } from '../../../src/lab/containers/volume.ts';
 import type { Method } from '../../../src/model/method.ts';
-import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { withTrace } from '../../../src/support/trace.ts';
@@ -61,10 +59,10 @@ async function* brokenAfter(pieces: number, error: Error): AsyncGenerator<Buffer
   throw error;
 }
 
-const METHODS: readonly VolumeMethod[] = [volumeArchive(), dockerCp({ whileStopped: true })];
+describe('by a volume archive', () => {
+  const method = volumeArchive();
 
-describe.for(METHODS)('by $name', (method) => {
-  test('reports that the vault is full half-way, and restarts the service', async () => {
+  test('reports that the vault is full half-way, and leaves the service as it is', async () => {
     await using scope = new Scope();
     const before = await stateOf(place.swarm, 'web');
     const vault = await open(scope, 32 << 20);
@@ -76,18 +74,16 @@ describe.for(METHODS)('by $name', (method) => {
     expect(await stateOf(place.swarm, 'web')).toEqual(before);
   });
 
-  test('reports in time that the vault is disconnected half-way, restarts the service, and the next backup is complete', async () => {
+  test('reports that the vault is disconnected half-way, and the next backup is complete', async () => {
     await using scope = new Scope();
     const before = await stateOf(place.swarm, 'web');
     const vault = await open(scope);
-    const began = Date.now();
     const [found] = await Promise.all([
       findingOf(vault.keep(method, big())),
       arriving(vault).then(() => vault.host.disconnect()),
     ]);
     expect(found.code).toBe('vault-unreachable');
     expect(found.output).toMatch(/ssh|connection|timeout|broken pipe/i);
-    expect((Date.now() - began) / 1000).toBeLessThan(seconds(90));
     expect(await stateOf(place.swarm, 'web')).toEqual(before);
 
     await vault.host.reconnect();

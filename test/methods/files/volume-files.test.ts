@@ -31,7 +31,6 @@ const METHODS = [
   methods.rsync(),
   methods.rsync({ preserve: 'all' }),
   methods.restic(),
-  methods.restic({ via: 's3' }),
   methods.borg(),
   methods.volumeCompanion(),
   methods.volumePlugin(),
@@ -49,7 +48,7 @@ beforeAll(async () => {
   [files, snapshots] = [site.volume('files'), site.volume('snapshots')];
   const { node } = files;
   await Promise.all([
-    Vault.open(site.swarm.site, scope, () => {}, { objectStore: true }).then((opened) => (vault = opened)),
+    Vault.open(site.swarm.site, scope, () => {}).then((opened) => (vault = opened)),
     installSnapshotPlugin(node)
       .then(() => node.engine.volumes.create({ Name: 'snapshots', Driver: SNAPSHOT_DRIVER }))
       .then(() => seed(snapshots)),

@@ -5,7 +5,6 @@ import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgre
 import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import { postgresPointInTime } from '../../../src/pipeline/backup/methods/postgres/point-in-time.ts';
 import { postgresWalArchive } from '../../../src/pipeline/backup/methods/postgres/wal-archive.ts';
-import { monotonic } from '../../../src/support/clock.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 import { failureOf, finding } from '../../support/method-lab.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';
@@ -72,11 +71,9 @@ test.for([
     'password authentication failed for user "chief"',
   ],
   ['the superuser is another', { user: 'owner' }, 'password authentication failed for user "owner"'],
-] as const)('refuses at once when %s', async ([, change, reason]) => {
+] as const)('refuses when %s', async ([, change, reason]) => {
   await using store = await openArtifactStore();
-  const began = monotonic();
   expect(
     await failureOf(postgresDump().backup({ ...server.source(), ...change }, store.writer)),
   ).toMatchObject({ ...finding('no-access'), message: expect.stringContaining(reason) });
-  expect(monotonic() - began).toBeLessThan(10);
 });

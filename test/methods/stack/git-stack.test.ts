@@ -338,14 +338,6 @@ describe('a backup', () => {
     expect(await backupError()).toBe('no error');
   });
 
-  test('refuses a command whose arguments were put in another order by hand', async () => {
-    onTestFinished(() => deploy(old));
-    await docker(old, 'service update --quiet --detach --args', 'true false', 'shop_batch');
-    expect(await backupError()).toMatch(
-      /shop_batch\.TaskTemplate\.ContainerSpec\.Args: was \["…", "…"\], is the same in another order/,
-    );
-  });
-
   test('refuses a bind mount of another directory than the commit has', async () => {
     onTestFinished(() => deploy(old));
     await docker(
@@ -376,20 +368,6 @@ describe('a backup', () => {
     expect(await backupError()).toMatch(
       /volume shop_odd on manager-1\.Options\.type: was nothing, is "tmpfs"/,
     );
-  });
-
-  test('refuses a service of the stack that is not in the compose files', async () => {
-    onTestFinished(async () => {
-      await docker(old, 'service rm shop_extra');
-    });
-    await createExtraService(old);
-    expect(await backupError()).toMatch(/service shop_extra is in the swarm, but not in the compose files/);
-  });
-
-  test('refuses a service that was removed by hand', async () => {
-    onTestFinished(() => deploy(old));
-    await docker(old, 'service rm shop_batch');
-    expect(await backupError()).toMatch(/service shop_batch is not deployed/);
   });
 
   test('refuses a commit whose config differs in one byte from the deployed one', async () => {

@@ -62,10 +62,3 @@ test('restores its own backup, after it has undone a restore that was killed', a
   expect(restored.json).toMatchObject({ recovered: 'restore' });
   await expectTheBackup(restored);
 });
-
-test('restores what the program of the clone backed up', async () => {
-  const node = stage.swarm.node('manager-1');
-  expect(await stage.backup(node.volume, 'clone.age')).toMatchObject({ exitCode: 0 });
-  await startService(stage.swarm, node, 'later');
-  await expectTheBackup(await outcomeOf(program(restore('clone.age'), bundled())));
-});

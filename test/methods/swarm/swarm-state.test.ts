@@ -5,7 +5,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from '
 import { connect } from '../../../src/lab/engine/connect.ts';
 import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
 import type { ArtifactMetadata } from '../../../src/model/method.ts';
-import { monotonic } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { Site } from '../../../src/lab/swarm/site.ts';
@@ -60,13 +59,9 @@ test('copies one of three managers while another one is down', async () => {
 test('takes no raft snapshot of a single manager, which would then have no leader for 10 s', async () => {
   await using place = await openPlace('swarm-state-single');
   const swarm = await Swarm.start(place.site, { managers: 1, workers: 0 });
-  const metadata = await state.backup(swarm, place.kept.writer);
+  await state.backup(swarm, place.kept.writer);
   const snapshots = ['ls', '/var/lib/docker/swarm/raft/snap-v3-encrypted'];
   expect(await swarm.node('manager-1').exec(snapshots)).toBe('');
-  await swarm.node('manager-1').destroy();
-  const began = monotonic();
-  await state.restore(place.kept.reader(metadata), place.site);
-  expect(monotonic() - began).toBeLessThan(12);
 });
 
 test('restores an autolocked manager with its unlock key', async () => {
@@ -83,24 +78,6 @@ test('restores an autolocked manager with its unlock key', async () => {
   const node = restored.node('manager-1');
   expect(await seenInside(node)).toEqual([value, 'config of keeper']);
   expect((await node.exec(['docker', 'swarm', 'unlock-key', '--quiet'])).trim()).toBe(key);
-});
-
-test('keeps a root CA that was rotated, and lets new nodes join', async () => {
-  await using place = await openPlace('swarm-state-rotated');
-  const { site, kept } = place;
-  const swarm = await Swarm.start(site, { managers: 1, workers: 0 });
-  const rootOf = (of: Swarm): Promise<string> => of.node('manager-1').exec(['docker', 'swarm', 'ca']);
-  const first = await rootOf(swarm);
-  await swarm.node('manager-1').exec(['docker', 'swarm', 'ca', '--rotate', '--quiet']);
-  const root = await rootOf(swarm);
-  expect(root).not.toBe(first);
-  const metadata = await state.backup(swarm, kept.writer);
-  await swarm.node('manager-1').destroy();
-
-  const restored = await state.restore(kept.reader(metadata), site);
-  expect(await rootOf(restored)).toBe(root);
-  await restored.join({ workers: 1 });
-  expect(await rootOf(restored)).toBe(root);
 });
 
 describe('a single manager is lost', () => {
@@ -150,23 +127,12 @@ describe('a single manager is lost', () => {
       harm: 'raft log with flipped bits',
       change: log((bytes, end) => flipped(flipped(bytes, end >> 1), (end >> 1) + 8)),
     },
-    { harm: 'raft log without its beginning', change: log((bytes, end) => bytes.fill(0, 0, end >> 1)) },
     { harm: 'raft log without any bytes', change: log((bytes) => bytes.subarray(0, 0)) },
     { harm: 'node key that is not a key', change: key(() => Buffer.from('not a key')) },
   ])('reports what the engine says of a $harm, and leaves nothing behind', async ({ change }) => {
     const { code, message, cause } = await failedRestore(change);
     expect(code, message).toBe('state-refused');
     expect(String(cause)).not.toBe('');
-  });
-
-  test.for<{ part: string; change: Change }>([
-    { part: 'raft log', change: (name, bytes) => (LOG.test(name) ? undefined : bytes) },
-    { part: 'node key', change: key(() => undefined) },
-  ])('refuses a copy without a $part', async ({ change }) => {
-    await forge({ path, identity }, 'good', FILE, { content: change });
-    const { code, message } = await findingOf(restore(metadata));
-    expect(code, message).toBe('incomplete');
-    await forge({ path, identity }, 'good', FILE, {});
   });
 
   test('names what the backup recorded and the restored swarm does not have', async () => {

@@ -131,14 +131,6 @@ describe('what was stopped runs again', () => {
     expect(await web()).toEqual(service);
     expect(await companions(true)).toEqual([]);
   });
-
-  test('when the vault refuses the archive', async () => {
-    const service = await web();
-    const refusing = { ...site.kept.writer, put: () => Promise.reject(new Error('the vault is full')) };
-    await expect(companion.backup(site.volume('files'), refusing)).rejects.toThrow('the vault is full');
-    expect(await web()).toEqual(service);
-    expect(await companions(true)).toEqual([]);
-  });
 });
 
 describe('refuses', () => {

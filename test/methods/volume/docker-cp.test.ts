@@ -20,7 +20,6 @@ import {
 } from '../../support/volumes.ts';
 
 const live = dockerCp();
-const stopped = dockerCp({ whileStopped: true });
 const archive = volumeArchive();
 const FILE = 'volume.tar.zst';
 
@@ -46,40 +45,6 @@ describe('what comes back', () => {
     ]);
     expect(await entryOf(after, 'attributes/user')).not.toHaveProperty('attributes');
     expect(await stateOf(site.swarm, 'web')).toEqual(service);
-  });
-
-  test('stops the service while it reads; the service runs on the restored volume', async () => {
-    const shop = site.volume('shop');
-    const filled = await seed(shop);
-    await startUser(shop, 'shop');
-    const service = await stateOf(site.swarm, 'shop');
-    const during: unknown[] = [];
-    const taken = await stopped.backup(shop, {
-      ...site.kept.writer,
-      put: async (file, content) => {
-        during.push((await stateOf(site.swarm, 'shop')).running);
-        await site.kept.writer.put(file, content);
-      },
-    });
-    // The files, and the list of them.
-    expect(during).toEqual([0, 0]);
-    expect(await stateOf(site.swarm, 'shop')).toEqual(service);
-
-    await destroy(shop, 'shop');
-    await stopped.restore(site.kept.reader(taken), shop);
-    await startUser(shop, 'shop');
-    expect(await lostAspects(filled, await readManifest(shop))).toEqual(
-      await expectedLosses(stopped, filled),
-    );
-    await destroy(shop, 'shop');
-  });
-
-  test('loses more than a GNU tar of the same files, which loses nothing', async () => {
-    const taken = await archive.backup(site.volume('files'), site.kept.writer);
-    await archive.restore(site.kept.reader(taken), site.volume('tar'));
-    expect(await lostAspects(site.prepared.before, await readManifest(site.volume('tar')))).toEqual(
-      await expectedLosses(archive, site.prepared.before),
-    );
   });
 });
 

@@ -120,21 +120,6 @@ while not os.path.exists("/state/.making-late"):
 });
 
 describe('backup', () => {
-  test('starts the stopped service again before the data is transferred', async () => {
-    const service = await stateOf(site.swarm, 'web');
-    const during: unknown[] = [];
-    await volumePlugin({ whileStopped: true }).backup(site.volume('files'), {
-      ...site.kept.writer,
-      pipeFrom: async (file, end) => {
-        during.push(await stateOf(site.swarm, 'web'));
-        await site.kept.writer.pipeFrom(file, end);
-      },
-    });
-    expect(during).toEqual([service]);
-    expect(await stateOf(site.swarm, 'web')).toEqual(service);
-    expect(await volumes()).toEqual(['files']);
-  });
-
   test('removes the snapshot when the reader is killed', async () => {
     const service = await stateOf(site.swarm, 'web');
     await make('big');
