@@ -10,6 +10,7 @@ export const DATABASE_RULES = {
     'postgres/definitions.ts',
     'postgres/flaws.ts',
     'postgres/load/set-sequences.ts',
+    'common/switch-line.ts',
     'mariadb/counted.ts',
     'mariadb/catalog.ts',
     'mariadb/definitions.ts',

@@ -1,11 +1,10 @@
 // The sequences to which a dump gives a value of its own. One of them that is behind its table was behind in production, too.
 import { isUtf8 } from 'node:buffer';
+import { databaseSwitchedTo } from '../../common/switch-line.ts';
 
 const IDENTIFIER = String.raw`"(?:[^"]|"")+"|[^".]+`;
 const QUALIFIED = new RegExp(`^(?:(${IDENTIFIER})\\.)?(${IDENTIFIER})$`);
 const SETVAL = /^SELECT (?:pg_catalog\.)?setval ?\('((?:[^']|'')+)'/;
-/** pg_dump writes a connection string for a name that is not a plain word. */
-const CONNECT = /^\\c(?:onnect)? (?:-reuse-previous=on "dbname='(.*)'"|("(?:[^"]|"")+"|\S+))/;
 
 export interface SequenceName {
   readonly database: string;
@@ -27,9 +26,7 @@ export class SetSequences {
     if (!line.startsWith('SELECT ') && !line.startsWith('\\c')) return;
     const bytes = Buffer.from(line, 'latin1');
     const text = isUtf8(bytes) ? String(bytes) : line;
-    const [, inString, word] = CONNECT.exec(text) ?? [];
-    if (inString !== undefined) this.#database = inString.replaceAll('""', '"').replaceAll(/\\(.)/g, '$1');
-    else if (word !== undefined && word !== '-') this.#database = word.startsWith('"') ? unquote(word) : word;
+    this.#database = databaseSwitchedTo(text) ?? this.#database;
     const [, literal = ''] = SETVAL.exec(text) ?? [];
     const [, schema, name] = QUALIFIED.exec(literal.replaceAll("''", "'")) ?? [];
     if (name !== undefined) this.#keys.add(keyOf(this.#database, schema && nameIn(schema), nameIn(name)));

@@ -5,6 +5,7 @@ import { openPackedDump } from '../../../databases/common/dump-in-tar.ts';
 import type { Dumps } from '../../../databases/dumps.ts';
 import { Outline } from '../../../databases/common/outline.ts';
 import { preambleOf } from '../../../databases/common/preamble.ts';
+import { databaseSwitchedTo } from '../../../databases/common/switch-line.ts';
 import { writerOf } from '../../../databases/writer.ts';
 import { linesOf } from '../../../sources/tool.ts';
 import { comesAndGoes } from './comes-and-goes.ts';
@@ -107,8 +108,7 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     hasRoles ||= line.startsWith('CREATE ROLE ');
     // The tar of pg_dump has a script, too, which nothing runs.
     if (isArchive) continue;
-    database =
-      /^(?:\\connect (?:-reuse-previous=on )?"?(?:dbname=')?|USE `)([\w-]+)/.exec(line)?.[1] ?? database;
+    database = databaseSwitchedTo(line) ?? database;
   }
   const tables = [...found.values()]
     .map((one) => ({ ...one, isLinked: linked.has(one.name), sample: times.sampleOf(one) }))
