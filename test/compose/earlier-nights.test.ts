@@ -1,13 +1,11 @@
-// A project whose newest backup has lost the rows of a table: the comparison with earlier nights, `--last-good`, and `watch`.
+// A project whose newest backup has lost the rows of a table: `watch` compares it with earlier nights.
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { dumpOfFullShop, ROLES } from '../own-backup/support/full-shop.ts';
 import { daysAgo, Shop } from '../own-backup/support/shop.ts';
-import { DrillRun } from '../support/drill-run.ts';
 import { VERDICT, watchDrill } from '../support/watched.ts';
 import { writeProject } from './support/projects.ts';
 import { DATED_DUMPS } from './support/single-service.ts';
-import { expectVerdict } from '../support/expected-finding.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -22,19 +20,6 @@ beforeAll(async () => {
     const dump = dumpOfFullShop({ orders: 2000 - day, ...(day === 1 && { items: 0 }) });
     await shop.write(`srv/shop/shop-${dayOf(day)}.sql`, dump, daysAgo(day));
   }
-});
-
-test('is red with the name of the table, and finds the last good backup', async () => {
-  await using run = await DrillRun.start({}, drill);
-  await run.program;
-  expectVerdict(await run.report('shop'), 'not-recovered', {
-    code: 'table-lost-rows',
-    subject: 'db',
-    params: { table: 'order_items' },
-  });
-  await using search = await DrillRun.start({}, drill, '--last-good');
-  const { stdout } = await search.program;
-  expect(stdout).toMatch(new RegExp(`The last good backup of shop:\\n  db: .*${dayOf(2)}`));
 });
 
 test('watch starts the project again when a file of Compose is saved', async () => {

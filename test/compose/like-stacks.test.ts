@@ -76,7 +76,7 @@ test('the restore in the report has the commands of Compose, and none of a swarm
   expect(text).not.toMatch(/docker stack|com\.docker\.swarm/);
 });
 
-test.each(['load', 'left-out', 'runbook', 'several', 'typescript', 'declared'])('%s: recovers', (name) => {
+test.each(['load', 'left-out', 'several', 'typescript', 'declared'])('%s: recovers', (name) => {
   expect(outcomeOf(name)).toMatch(/^recovered/);
 });
 

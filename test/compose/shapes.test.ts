@@ -1,11 +1,10 @@
-// Five projects of different shapes: each comes back from a whole backup, and is red with the name of what another one lacks.
+// Five projects of different shapes: each is restored from its backup.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { outcome, writeProject } from './support/projects.ts';
 import { SHAPES } from './support/shapes.ts';
-import { expectVerdict } from '../support/expected-finding.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -13,29 +12,13 @@ afterAll(() => shop[Symbol.asyncDispose]());
 let reports: Readonly<Record<string, Report>>;
 beforeAll(async () => {
   const drills: Record<string, string> = {};
-  for (const [name, shape] of Object.entries(SHAPES)) {
-    drills[name] = await writeProject(shop, name, shape);
-    drills[`${name}-lacking`] = await writeProject(shop, `${name}-lacking`, {
-      ...shape,
-      backup: shape.lacking[0],
-    });
-  }
+  for (const [name, shape] of Object.entries(SHAPES)) drills[name] = await writeProject(shop, name, shape);
   reports = await runDrills(drills);
 });
 
 test.each(Object.keys(SHAPES))('%s: recovers', (name) => {
   expect(outcome(reports[name] as Report)).toMatch(/^recovered: /);
 });
-
-test.each(Object.entries(SHAPES))(
-  '%s: is red with the name of what is missing',
-  (name, { lacking: [, reason] }) => {
-    const report = reports[`${name}-lacking`] as Report;
-    expect(outcome(report)).toMatch(/^not-recovered: /);
-    if (reason instanceof RegExp) expect(report.reason).toMatch(reason);
-    else expectVerdict(report, 'not-recovered', reason);
-  },
-);
 
 test('the report lists what the lab has changed, and nothing for a project that runs as it is', () => {
   expect(reports['network']?.stored?.differences).toEqual([

@@ -19,14 +19,6 @@ const onlyFiles = (services: object, drill: Project['drill'] = {}): Project => (
   drill: { restore: { media: { files: '/media' } }, expect: [PICTURE], ...drill },
 });
 
-const RUNBOOK = `#!/bin/bash
-set -e
-cd /opt/runbook
-docker compose create
-docker compose cp /srv/media/. web:/media
-docker compose up --detach
-`;
-
 const idle = { image: PYTHON, init: true, command: ['sleep', 'infinity'] };
 export const PROJECTS: Readonly<Record<string, Project>> = {
   project: SHOP,
@@ -53,18 +45,6 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     },
     { expect: [PICTURE, { in: 'other', command: 'true' }] },
   ),
-  runbook: {
-    files: {
-      ...onlyFiles({ web: media, job: { image: PYTHON, command: 'true' } }).files,
-      'restore.sh': RUNBOOK,
-    },
-    backup: SHOP.backup,
-    drill: {
-      restore: { '/srv/media': { files: '/media' } },
-      runbook: { run: '../runbook/restore.sh', place: { '/opt/runbook': '../runbook' } },
-      expect: [PICTURE],
-    },
-  },
   several: {
     files: {
       'cache.yml': {

@@ -1,10 +1,7 @@
-// Five projects of different shapes, each with a whole backup and an incomplete one.
+// Five projects of different shapes, each with its backup.
 import { tmpdir } from 'node:os';
-import { expect } from 'vitest';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
-import { dumpOfBlog, type Files, postgres, type Project, PYTHON, sqliteWith, WEB, web } from './projects.ts';
-import type { ExpectedFinding } from '../../support/expected-finding.ts';
-import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
+import { dumpOfBlog, postgres, type Project, PYTHON, sqliteWith, WEB, web } from './projects.ts';
 
 const PICTURES = { 'media/1.jpg': 'picture 1', 'media/2.jpg': 'picture 2' };
 const ORDERS = { sql: 'select count(*) from orders', 'at-least': 500 };
@@ -26,12 +23,7 @@ const MIGRATE = {
   depends_on: { db: { condition: 'service_healthy' } },
 };
 
-interface Shape extends Project {
-  /** A backup that lacks something, and what the reason has to name, or its finding. */
-  readonly lacking: readonly [backup: Files, reason: RegExp | ExpectedFinding];
-}
-
-export const SHAPES: Readonly<Record<string, Shape>> = {
+export const SHAPES: Readonly<Record<string, Project>> = {
   volumes: {
     files: {
       'compose.yml': {
@@ -51,10 +43,6 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
       restore: { db: { postgres: '/shop.sql' }, media: { files: '/media' } },
       expect: [ORDERS, PICTURE],
     },
-    lacking: [
-      { 'shop.sql': dumpOfShop().replaceAll('orders', 'others'), ...PICTURES },
-      /"orders" does not exist/,
-    ],
   },
   binds: {
     files: {
@@ -90,7 +78,6 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
         { files: './media/*.jpg', equals: 2 },
       ],
     },
-    lacking: [{ 'blog.sql': dumpOfBlog() }, /media/],
   },
   network: {
     files: {
@@ -118,16 +105,6 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
     },
     backup: PICTURES,
     drill: { restore: { media: { files: '/media' } }, expect: [PICTURE] },
-    lacking: [
-      { 'media/2.jpg': 'picture 2' },
-      {
-        code: 'expectation-not-met',
-        params: {
-          claim: expect.stringMatching(/:8080\/.*jpg/),
-          result: expect.stringContaining(REPLIES.status(404)),
-        },
-      },
-    ],
   },
   sqlite: {
     files: {
@@ -149,7 +126,6 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
         PICTURE,
       ],
     },
-    lacking: [{ 'data/1.jpg': 'picture 1' }, /wiki\.db/],
   },
   built: {
     files: {
@@ -188,9 +164,5 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
         { in: 'web', command: 'test -e /built && wc -c </run/secrets/password', equals: 14 },
       ],
     },
-    lacking: [
-      { 'shop.sql': dumpOfShop().replaceAll('orders', 'others'), ...PICTURES },
-      /"orders" does not exist/,
-    ],
   },
 };

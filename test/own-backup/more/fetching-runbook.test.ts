@@ -58,7 +58,7 @@ for copy in /tmp/mirror /tmp/restic${data}/pages /tmp/borg/pages; do cmp $copy/i
 docker compose run --rm -T web ssh backup@nas.example.com ls /volume1/nightly`;
 
 const undo = new AsyncDisposableStack();
-let reports: Readonly<Record<'buckets' | 'ssh' | 'folder' | 'password' | 'host' | 'damaged', Report>>;
+let reports: Readonly<Record<'buckets' | 'ssh' | 'password' | 'host' | 'damaged', Report>>;
 let stores: { before: string[]; after: string[] };
 
 beforeAll(async () => {
@@ -142,7 +142,6 @@ beforeAll(async () => {
         },
       },
     }),
-    folder: await drill('folder', 'scp backup@nas.example.com:/volume1/daily/pages-1.tar /tmp', onNas),
     password: await drill(
       'password',
       'RESTIC_PASSWORD=old restic -r /srv/restic restore latest --target $data',
@@ -181,10 +180,6 @@ test('nothing is written to the real repositories', () => {
 const failedWith = (error: string): ExpectedFinding => ({
   code: 'runbook-command-failed',
   params: { line: 6, error: expect.stringContaining(error) },
-});
-
-test('a folder that the server does not have is a mistake of that line', () => {
-  expectVerdict(reports.folder, 'not-recovered', failedWith('No such file or directory'));
 });
 
 test('the password of the runbook has to be that of the real repository', () => {

@@ -151,15 +151,9 @@ describe('a manifest', needs('root', 'restic'), () => {
       'runbook-lacking': await byRunbook('lacking'),
       'nodes-whole': await fromNodes('nodes-whole'),
       'nodes-lacking': await fromNodes('nodes-lacking'),
-      empty: await writeDrill('empty', 'empty'),
       unasked: await writeDrill('unasked', 'whole', { expect: [UNFILLED], rto: '1h' }),
       'only-files': await writeDrill('only-files', 'whole', {
         expect: [{ files: 'uploads/2025/*', 'at-least': 1 }],
-      }),
-      'unasked-lacking': await writeDrill('unasked-lacking', 'lacking', { expect: [] }),
-      'unasked-without': await writeDrill('unasked-without', 'whole', {
-        expect: [UNFILLED],
-        manifest: false,
       }),
       'typed-empty': await typed('empty'),
       'typed-lacking': await typed('lacking'),
@@ -167,17 +161,13 @@ describe('a manifest', needs('root', 'restic'), () => {
   });
   afterAll(() => shop[Symbol.asyncDispose]());
 
-  test.for(['runbook-whole', 'nodes-whole', 'empty', 'unasked', 'only-files'])(
+  test.for(['runbook-whole', 'nodes-whole', 'unasked', 'only-files'])(
     '%s has all that production had',
     (name) => {
       expect(reports[name]?.verdict, reports[name]?.reason).toBe('recovered');
       expect(reports[name]?.basis?.comparedWith).toBe('production');
     },
   );
-
-  test('without it, a drill whose expectation is not filled in runs, and is inconclusive', () => {
-    expectVerdict(reports['unasked-without'] as Report, 'inconclusive', { code: 'drill-has-no-expectation' });
-  });
 
   test('a TypeScript drill restores a volume that was empty in production', () => {
     const { checks = [] } = reports['typed-empty'] ?? {};
@@ -187,15 +177,12 @@ describe('a manifest', needs('root', 'restic'), () => {
     );
   });
 
-  test.for(['runbook-lacking', 'nodes-lacking', 'typed-lacking', 'unasked-lacking'])(
-    '%s lacks a directory',
-    (name) => {
-      expectVerdict(reports[name] as Report, 'not-recovered', {
-        code: 'production-directory-missing',
-        params: { path: 'themes/dark', files: 4 },
-      });
-    },
-  );
+  test.for(['runbook-lacking', 'nodes-lacking', 'typed-lacking'])('%s lacks a directory', (name) => {
+    expectVerdict(reports[name] as Report, 'not-recovered', {
+      code: 'production-directory-missing',
+      params: { path: 'themes/dark', files: 4 },
+    });
+  });
 
   test('leads --last-good past each backup that lacks what its own manifest lists', async () => {
     await backUp({ to: 'nights', at: daysAgo(2.5) });

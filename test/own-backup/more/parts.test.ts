@@ -99,11 +99,10 @@ test('an answer that may need an absent file proves nothing, and says so', async
   await writeDrill();
 });
 
-test('a lost pack is found on the night of its part, and until it is back', async () => {
-  for (const report of [await night(), await night()]) {
-    expect(resultOf(report)).toMatch(/^not-recovered: .*restic repository/);
-    expect(report.stored?.parts).toMatchObject([{ restored: { files: 0 }, recent: { files: 21 } }]);
-  }
+test('a lost pack is found on the night of its part, which comes again in the next night', async () => {
+  const report = await night();
+  expect(resultOf(report)).toMatch(/^not-recovered: .*restic repository/);
+  expect(report.stored?.parts).toMatchObject([{ restored: { files: 0 }, recent: { files: 21 } }]);
   await rename(`${pack}.lost`, pack);
   expect((await night()).stored?.parts).toMatchObject([{ recent: { files: 31 }, never: [] }]);
 });

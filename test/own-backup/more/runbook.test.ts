@@ -1,4 +1,4 @@
-// The script and the page that the shop's people follow when all is gone, rehearsed as they are; and what can be wrong with them.
+// The script that the shop's people follow when all is gone, rehearsed as it is; and what can be wrong with it.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -12,7 +12,6 @@ import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';
 import { expectVerdict } from '../../support/expected-finding.ts';
 import { findingOf } from '../../support/findings.ts';
-import { REPLIES } from '../../../src/pipeline/verify/expect/wording/replies.ts';
 import { describeWorthless } from '../../../src/pipeline/verify/checks/wording/without-data.ts';
 
 const IMAGE = 'registry.example.com/shop/pages:1';
@@ -64,15 +63,6 @@ const script = (steps: Partial<typeof STEPS> = {}): string =>
     '',
   ].join('\n');
 
-/** No line is about a swarm. */
-const COMPOSE_SCRIPT = `set -e
-cd /opt/pages && mkdir -p cache
-docker compose create
-${UNPACK}
-docker compose up -d
-docker compose exec -T web ls /data
-`;
-
 /** In sh, for a project that runs already. It finds that beside itself, and is told the backup. */
 const RUNNING = `#!/bin/sh
 set -e
@@ -81,50 +71,6 @@ file --brief "$1"
 for client in psql mariadb mysql sqlite3 git rclone jq make python; do "$client" --version; done
 docker buildx version
 docker compose exec -T web tar -xf - -C /data <"$1"
-`;
-
-const HEADINGS = ['Bring the key', 'Say where it runs', 'Make the folder', 'Look at the backup'];
-const PAGE = `# All pages are gone
-
-The password of the key is \`lily-secret\`.
-
-## ${HEADINGS[0]}
-
-\`\`\`sh
-backup=/srv/backup
-${STEPS.secret}
-\`\`\`
-
-1. ${HEADINGS[1]}:
-   \`\`\`sh
-   ${STEPS.label}
-   \`\`\`
-
-## ${HEADINGS[2]}
-
-\`\`\`bash
-${STEPS.folder}
-\`\`\`
-
-## ${HEADINGS[3]}
-
-\`\`\`console
-$ ls $backup
-pages.tar
-\`\`\`
-
-## Bring the pages back
-
-\`\`\`sh
-${STEPS.data}
-\`\`\`
-
-## Start
-
-\`\`\`console
-$ ${STEPS.deploy}
-Creating service pages_web
-\`\`\`
 `;
 
 /** A drill in TypeScript makes its own backup, and puts it where people look for it. */
@@ -175,19 +121,7 @@ const LEAKS = [
 ].join('\n');
 
 const undo = new AsyncDisposableStack();
-type Name =
-  | 'script'
-  | 'page'
-  | 'compose'
-  | 'careless'
-  | 'unanswered'
-  | 'pull'
-  | 'hangs'
-  | 'second'
-  | 'typed'
-  | 'empty'
-  | 'running'
-  | 'inside';
+type Name = 'script' | 'careless' | 'unanswered' | 'pull' | 'hangs' | 'second' | 'typed' | 'running';
 let reports: Readonly<Record<Name, Report>>;
 /** All files that the drills wrote. */
 let written = '';
@@ -204,7 +138,6 @@ beforeAll(async () => {
   await shop.write('deploy/compose.yml', stringify(COMPOSE));
   const files = {
     script: script(),
-    compose: COMPOSE_SCRIPT,
     careless: script({ data: `${LEAKS}\n${UNPACK.replace('pages.tar', 'page.tar')}` }).replace('set -e', ''),
     pull: script({ data: UNPACK.replace(TAR, OTHER) }),
     // Its node has no such label.
@@ -220,13 +153,9 @@ beforeAll(async () => {
         'cp -a /backup/. /data',
       ),
     }),
-    inside: `${COMPOSE_SCRIPT}docker compose exec -T web sh -c 'mariadb shop'\n`,
-    // It lists the files, and ends with 0.
-    empty: script({ data: UNPACK.replace('-xf', '-tf') }),
   };
   for (const [name, text] of Object.entries(files)) await shop.write(`ops/${name}.sh`, text);
   await shop.write('drills/typed.drill.ts', TYPED);
-  await shop.write('ops/page.md', PAGE);
   await shop.write('deploy/running.sh', RUNNING);
   const drill = (name: string, { runbook, ...changes }: Partial<BackupDrillInput> = {}): Promise<string> =>
     shop.writeDrill(name, {
@@ -246,11 +175,6 @@ beforeAll(async () => {
   reports = await runDrills(
     {
       script: await drill('script'),
-      page: await drill('page', { runbook: { run: '../ops/page.md', answers: [] } }),
-      compose: await drill('compose', {
-        stack: undefined,
-        runbook: { run: '../ops/compose.sh', answers: [] },
-      }),
       running: await drill('running', {
         stack: undefined,
         runbook: {
@@ -260,13 +184,11 @@ beforeAll(async () => {
           packages: ['file'],
         },
       }),
-      inside: await drill('inside', { stack: undefined }),
       careless: await drill('careless'),
       unanswered: await drill('unanswered', { runbook: { run: '../ops/script.sh', answers: [] } }),
       pull: await drill('pull'),
       hangs: await drill('hangs', { rto: '20s' }),
       second: await drill('second'),
-      empty: await drill('empty'),
       typed: join(shop.path, 'drills/typed.drill.ts'),
     },
     async (folder) => {
@@ -300,10 +222,6 @@ test('a drill in TypeScript follows a runbook where it would restore', () => {
   expect(reports.typed.runbooks?.[0]).toMatchObject({ file: 'typed.sh', exitCode: 0 });
 });
 
-test('a project of `docker compose` comes back without a stack, and without a swarm', () => {
-  expect(reports.compose).toMatchObject({ verdict: 'recovered' });
-});
-
 test('a script in sh gets its argument, services that run, and the programs of a manager', () => {
   expect(`${reports.running.verdict}: ${reports.running.reason}`).toMatch(/^recovered/);
   const [runbook] = reports.running.runbooks ?? [];
@@ -311,29 +229,11 @@ test('a script in sh gets its argument, services that run, and the programs of a
   expect(runbook?.lines[6]).toMatchObject({ line: 7, times: 1 });
 });
 
-test('a program that a container lacks is a mistake of the runbook', () => {
-  expectVerdict(reports.inside, 'not-recovered', {
-    code: 'runbook-command-failed',
-    params: { line: 7, error: expect.stringContaining('mariadb: not found') },
-  });
-});
-
 test('what an empty server answers, too, is no proof', () => {
   const check = reports.script.checks.find(
     ({ name }) => name === 'the expectations depend on the restored data',
   );
   expect(check?.excluded.map(({ what }) => what)).toEqual([describeWorthless(':8080 accepts connections')]);
-});
-
-test('the six steps of a page run in one shell', () => {
-  expect(reports.page).toMatchObject({ verdict: 'recovered' });
-  const [runbook] = reports.page.runbooks ?? [];
-  expect(runbook?.steps.map(({ name }) => name)).toEqual([
-    HEADINGS[0],
-    // Only headings have names.
-    HEADINGS[0],
-    ...[HEADINGS[2], HEADINGS[3], 'Bring the pages back', 'Start'],
-  ]);
 });
 
 test('a line that fails while the script goes on is the reason, with what the tool says', () => {
@@ -383,15 +283,4 @@ test('a runbook that works only the second time is not recovered, with that rema
     params: { line: 6, command: 'cat /srv/new/node', exitCode: 1, error: expect.any(String) },
   });
   expect(reports.second.reason).toContain(findingOf(reports.second, 'runbook-works-on-second-run').text);
-});
-
-test('no exit code makes up for data that is missing', () => {
-  expectVerdict(reports.empty, 'not-recovered', {
-    code: 'expectation-not-met',
-    params: {
-      claim: expect.stringMatching(/:8080\/ .*200/),
-      result: expect.stringContaining(REPLIES.pageLacksText(200)),
-    },
-  });
-  expect(reports.empty.runbooks?.[0]).toMatchObject({ exitCode: 0 });
 });

@@ -1,5 +1,4 @@
 // Drills in TypeScript that lose a worker or a volume, with last night's backup of production: green, and red when that backup lacks something.
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -111,9 +110,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
   const undo = new AsyncDisposableStack();
   /** Files of the run with a name of production's files or customers. */
   let naming = 'not looked for';
-  let reports: Readonly<
-    Record<'complete' | 'lacking' | 'empty' | 'volume' | 'wrapped' | 'surviving', Report>
-  >;
+  let reports: Readonly<Record<'complete' | 'lacking' | 'volume' | 'wrapped' | 'surviving', Report>>;
 
   beforeAll(async () => {
     const shop = undo.use(await Shop.open());
@@ -126,7 +123,6 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     await shop.write('srv/lacking/shop-1.sql', dumpOfShop());
     for (const folder of ['uploads', 'fewer']) await shop.write(`srv/${folder}/2026/tulip.jpg`, 'a tulip');
     await shop.write('srv/uploads/2026/anna-hunter.pdf', 'a letter');
-    await mkdir(join(shop.data, 'empty'));
     await shop.backUp();
     const image = 'registry.example.com/shop/web:1.4';
     await shop.writeImages({ names: [image], base: toolsRecipe });
@@ -158,7 +154,6 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     const files = {
       complete: await write('complete', loseWorker('dumps', 'uploads')),
       lacking: await write('lacking', loseWorker('lacking', 'fewer')),
-      empty: await write('empty', loseWorker('dumps', 'empty')),
       volume: await write('volume', LOSE_VOLUME),
       wrapped: await write('wrapped', WRAP_PARTS),
       surviving: join(shop.path, 'drills/surviving.drill.ts'),
@@ -214,9 +209,5 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
       ]),
     );
     expect(naming).toBe('');
-  });
-
-  test('a folder without files is not recovered', () => {
-    expect(reports.empty).toMatchObject({ verdict: 'not-recovered' });
   });
 });

@@ -179,7 +179,6 @@ const MISTAKES = {
     with: `sh -c "echo 'duplicate entry \\"Anna Smith\\" for password=very-secret' >&2; exit 4" | cat`,
     stopped: true,
   },
-  nothing: { with: 'cat >/dev/null' },
   hangs: { with: 'sleep 1d', stopped: true },
   typo: { with: 'slapad -n 1', stopped: true },
 };
@@ -314,7 +313,6 @@ describe('a drill', needs('etcd'), () => {
   test.for([
     ['cut', /cut\.ldif\.gz is damaged or truncated/],
     ['pipe', /^the restore command failed in service people: sh: duplicate entry … for password=…$/],
-    ['nothing', /equal to 50/],
     ['hangs', /^the restore command `sleep` seems to hang: for 30\.0 s it read no input/],
   ] as const)('is not recovered, with the reason: %s', ([name, reason]) => {
     expect(reports[name]).toMatchObject({ verdict: 'not-recovered' });

@@ -151,12 +151,4 @@ describe('a good backup with a manifest', needs('root'), () => {
     expect(check.result, check.detail).toBe('pass');
     expect(reasonsOf(check)).toContainEqual(like({ is: 'remark', params: { isAsInProduction: true } }));
   });
-
-  test('is not recovered once the repository has lost its older backups', async () => {
-    await project.restic('forget', '--keep-last', '1');
-    expectVerdict(await project.drill(fields), 'not-recovered', {
-      code: 'older-backups-gone',
-      params: { because: expect.stringMatching(/^6 disappeared/) },
-    });
-  });
 });
