@@ -2,9 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { type Damage, zerosIn } from '../support/damages.ts';
-
-export const zeros = zerosIn('data/{pages,media}/**');
+import type { Damage } from '../support/damages.ts';
 
 /** PHP 7 took it. Since PHP 8, a method has to have the parameters of the one that it replaces. */
 const OLD_PLUGIN = `<?php

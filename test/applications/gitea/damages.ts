@@ -1,11 +1,6 @@
 // What can be wrong with a backup of Gitea alone.
 import { join } from 'node:path';
-import { cut, type Damage, replaceIn, zerosIn } from '../support/damages.ts';
-
-export const zeros = zerosIn('{git/repositories,gitea/attachments}/**');
-
-/** Only the first repository has one. */
-export const cutPack = cut('git/repositories/**/*.pack');
+import { type Damage, replaceIn } from '../support/damages.ts';
 
 /** Production runs a newer Gitea than the compose file names. */
 export const newerDatabase: Damage = ({ dump }) =>

@@ -9,7 +9,6 @@ testWithManifest({
   tool: 'restic',
   compose: 'compose-sqlite.yml',
   overrides: "unset -f dump; database='{ name: sqlite3, args: { database: /data/homeserver.db } }'",
-  nights: 1,
   fillIn: { 'TODO-page': '_matrix/client/v3/profile/@owner:matrix.test', 'TODO-text': 'displayname' },
   faults: {
     'a database without its WAL': {

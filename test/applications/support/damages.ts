@@ -13,21 +13,6 @@ export const staleFiles: Damage = async ({ files }, nights) => {
   await execa('cp', ['--archive', join(nights, 'three-weeks-ago/files'), files]);
 };
 
-/** The files that match have their size, and only zeros. */
-export const zerosIn =
-  (pattern: string): Damage =>
-  async ({ files }) => {
-    for (const file of await filesIn(files, pattern))
-      await rewrite(file, (bytes) => Buffer.alloc(bytes.length));
-  };
-
-/** The files that match have lost their second half. */
-export const cut =
-  (pattern: string): Damage =>
-  async ({ files }) => {
-    for (const file of await filesIn(files, pattern)) await rewrite(file, firstHalf);
-  };
-
 /** Each tenth picture has lost its second half, whatever its name is. */
 export const cutPictures: Damage = async ({ files }) => {
   let pictures = 0;

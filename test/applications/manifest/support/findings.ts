@@ -1,19 +1,11 @@
 // What the comparison with production finds for each kind of faulty backup job.
 import { expect } from 'vitest';
-import { above, type ExpectedFinding, like } from '../../../support/expected-finding.ts';
+import { above, type ExpectedFinding } from '../../../support/expected-finding.ts';
 
 export const missingDirectory = (path: string): ExpectedFinding => ({
   code: 'production-directory-missing',
   params: { path },
 });
-
-/** A single file, or the directory that has nothing else. */
-export const missingPath = (path: string): ExpectedFinding =>
-  expect.toBeOneOf([
-    like({ code: 'production-secret-file-missing', params: { path } }),
-    like({ code: 'production-files-missing', params: { path, files: 1 } }),
-    like(missingDirectory(path)),
-  ]) as ExpectedFinding;
 
 export const outdatedFiles = (path: string): ExpectedFinding => ({
   code: 'files-older-than-production',

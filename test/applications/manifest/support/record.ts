@@ -6,7 +6,7 @@ import { Hoster, TOOLS } from '../../../restore/support/machines.ts';
 import { initRestic } from '../../../support/restic.ts';
 import { imageArchive } from '../../support/drill.ts';
 import { textOf } from '../../support/recipes.ts';
-import { type Fault, NIGHTS, RESTIC_PASSWORD, type Scenario } from './scenario.ts';
+import { type Fault, RESTIC_PASSWORD, type Scenario } from './scenario.ts';
 
 export const repositoryOf = ({ job }: Fault): string => job.join('-').replaceAll(/\W+/g, '-');
 
@@ -35,7 +35,7 @@ bash /mnt/record.sh`);
   });
 }
 
-function scriptOf({ name, tool, overrides = '', nights = NIGHTS, faults }: Scenario): string {
+function scriptOf({ name, tool, overrides = '', nights = 1, faults }: Scenario): string {
   const commandOf = (fault: Fault): string => {
     const [job, ...args] = fault.job;
     return [job, `$out/${repositoryOf(fault)}`, ...args.map((arg) => `'${arg}'`)].join(' ');

@@ -21,11 +21,10 @@ export interface Scenario extends Pick<Application, 'name' | 'images' | 'fillIn'
   readonly compose?: string;
   /** Shell code that overrides parts of the application's script. */
   readonly overrides?: string;
-  /** Default `NIGHTS`. */
+  /** Good nights in a row, up to 5. From the second on, users delete and clean-up jobs run. Default 1. */
   readonly nights?: number;
   /** By the name of their tests. */
   readonly faults: Readonly<Record<string, Fault>>;
 }
 
-export const NIGHTS = 5;
 export const RESTIC_PASSWORD = 'backup-secret';

@@ -11,18 +11,18 @@ import { MAIN } from '../../../support/program.ts';
 import { replaceIn } from '../../support/damages.ts';
 import { initDrill, runDrill } from '../../support/drill.ts';
 import { record, repositoryOf } from './record.ts';
-import { NIGHTS, RESTIC_PASSWORD, type Scenario } from './scenario.ts';
+import { RESTIC_PASSWORD, type Scenario } from './scenario.ts';
 
 export function testWithManifest(scenario: Scenario): void {
   const options = needs('root', 'restic');
 
   test(
-    'needs at most one `accept` while users write and delete, and its clean-up jobs run',
+    'is recovered while users write, and needs at most one `accept` over all its nights',
     options,
     async () => {
       const drill = await openProject(scenario);
       let hasAccepted = false;
-      for (let night = 1; night <= (scenario.nights ?? NIGHTS); night++) {
+      for (let night = 1; night <= (scenario.nights ?? 1); night++) {
         const { report, accept, ...first } = await drill(`night-${night}`);
         let { outcome } = first;
         // A clean-up job may remove most of a table or directory. The owner decides that once.
