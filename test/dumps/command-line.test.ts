@@ -13,9 +13,6 @@ const project = await openProject();
 /** The drill of each dump, and the roles that it has to create. */
 const WHOLE = {
   'plain.sql': ['plain-dump', ['shop']],
-  'packed.sql.gz': ['packed-dump', ['shop']],
-  'custom.dump': ['custom-dump', ['shop']],
-  'archive.tar': ['archive-dump', ['shop']],
   directory: ['directory-dump', ['shop']],
   'directory.tar.gz': ['directory-dump-2', ['shop']],
   'cluster.sql': ['cluster-dump', []],

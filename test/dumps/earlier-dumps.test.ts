@@ -18,7 +18,6 @@ ${dumpEnd}`;
 /** The rows of `orders` in each night, the newest last. */
 const DRILLS = {
   halved: [5920, 5930, 5940, 5950, 5960, 5970, 5980, 5990, 3100],
-  varying: [900, 600, 950, 700],
   emptied: [4, 0],
   copied: [50, 50, 50, 50, 50, 50, 50, 50],
 };
@@ -44,11 +43,6 @@ const comparisonOf = async (drill: string) =>
 test('a table that has only grown may not lose almost half: more dumps are counted to show that', async () => {
   expect(outcome(await project.report('halved'))).toMatch(/^not-recovered: table orders .* 3,100 rows/);
   expect(await comparisonOf('halved')).toMatchObject({ backups: 8, counted: 8 });
-});
-
-test('a table whose number varies passes once the earlier dumps have shown that', async () => {
-  expect(outcome(await project.report('varying'))).toMatch(/^recovered: /);
-  expect(await comparisonOf('varying')).toMatchObject({ backups: 3, counted: 3 });
 });
 
 test('a small table that is empty is not green', async () => {

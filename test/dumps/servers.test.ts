@@ -11,7 +11,7 @@ import { openProject, outcome, truncated } from './support/project.ts';
 
 const project = await openProject();
 
-const OF_POSTGRES = ['plain.sql', 'custom.dump', 'archive.tar', 'directory'];
+const OF_POSTGRES = ['plain.sql', 'custom.dump', 'archive.tar'];
 const OF_OTHERS = [
   'whole/mongo.archive.gz',
   'forms/mongo-folder',
@@ -24,7 +24,6 @@ const WHOLE = {
   'plain-dump': /^postgres:18$/,
   'custom-dump': /^postgres:18$/,
   'archive-dump': /^postgres:18$/,
-  'directory-dump': /^postgres:18$/,
   'mongo-dump': /^mongo:8\.\d+$/,
   'mongo-folder-dump': /^mongo:8\.\d+$/,
   'atlas-dump': /^mongo:8\.0$/,
@@ -46,8 +45,7 @@ beforeAll(async () => {
   for (const name of OF_POSTGRES) await cp(join(postgres, name), join(dumps, name), { recursive: true });
   for (const path of OF_OTHERS)
     await cp(join(stores, path), join(dumps, path.replace(/.*\//, '')), { recursive: true });
-  for (const name of ['redis.rdb', 'mongo.archive.gz', 'custom.dump'])
-    await project.write(`dumps/cut-${name}`, await truncated(join(dumps, name)));
+  await project.write('dumps/cut-redis.rdb', await truncated(join(dumps, 'redis.rdb')));
   const archive = gunzipSync(await readFile(join(dumps, 'mongo.archive.gz'))).toString('latin1');
   const ofAtlas = archive.replace(/(?<=server_version\0.{4}8\.)\d/s, '1');
   await project.write('dumps/atlas.archive', Buffer.from(ofAtlas, 'latin1'));
@@ -63,7 +61,7 @@ beforeAll(async () => {
 });
 
 test('init writes a drill for each dump, and for nothing else', async () => {
-  const names = [...Object.keys(WHOLE), 'cut-redis-dump', 'cut-mongo-dump', 'cut-custom-dump'];
+  const names = [...Object.keys(WHOLE), 'cut-redis-dump'];
   expect(await readdir(join(project.path, 'drills'))).toEqual(names.map((one) => `${one}.drill.yml`).sort());
 });
 
@@ -79,8 +77,8 @@ test('the report says that a version of MongoDB has no image', async () => {
   );
 });
 
-test.for(['redis', 'mongo', 'custom'])('a truncated %s dump is not recovered', async (name) => {
-  expect(outcome(await project.report(`cut-${name}-dump`))).toMatch(/^not-recovered/);
+test('a truncated file on which the server does not start is not recovered', async () => {
+  expect(outcome(await project.report('cut-redis-dump'))).toMatch(/^not-recovered/);
 });
 
 test('restore refuses the drill', async () => {

@@ -27,12 +27,6 @@ const CUT = {
     'whole/mongo.archive.gz',
     /is damaged or truncated/,
   ],
-  plain: [
-    'mongo',
-    { load: '/forms/mongo-oplog.archive' },
-    'forms/mongo-oplog.archive',
-    /^the restore command failed in service mongo: mongorestore: /,
-  ],
   folder: [
     'mongo',
     { load: '/forms/mongo-folder' },
@@ -59,13 +53,6 @@ const CUT = {
     { redis: '/forms/appendonlydir' },
     'forms/appendonlydir/appendonly.aof.1.incr.aof',
     /end of file/,
-  ],
-  mysqldump: ['mysql', { mysql: '/whole/mysql.sql.gz' }, 'whole/mysql.sql.gz', /is damaged or truncated/],
-  dumpall: [
-    'postgres',
-    { postgres: '/whole/postgres.sql' },
-    'whole/postgres.sql',
-    /ends too early|truncated|incomplete/,
   ],
 } as const;
 

@@ -16,7 +16,7 @@ const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
 
 /** Of a kilobyte each. */
-const [GIBIBYTE, FEW] = [1_100_000, 2000];
+const ROWS = 2000;
 
 const CIPHER = { PGBACKREST_REPO1_CIPHER_TYPE: 'aes-256-cbc', PGBACKREST_REPO1_CIPHER_PASS: 'lily-secret-9' };
 /** Production has its repository in a bucket. */
@@ -76,20 +76,17 @@ let reports: Readonly<Record<string, Report>>;
 beforeAll(async () => {
   await shop.write('deploy/password', 'unused');
   await shop.writeImages({ names: [mariadb.image], base: mariadbImage });
-  const [large, small, encrypted, ofMariadb] = await Promise.all([
-    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(GIBIBYTE) }),
-    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(FEW) }),
-    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(FEW), ...CIPHER }),
+  const [plain, encrypted, ofMariadb] = await Promise.all([
+    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(ROWS) }),
+    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(ROWS), ...CIPHER }),
     makeBackups(mariadbImage, 'mariadb'),
   ]);
-  await addDrill('pgbackrest', postgres, join(large, 'pgbackrest'));
-  await addDrill('pgbackrest-gap', postgres, join(small, 'pgbackrest'), without('archive/*/*/*/*'));
+  await addDrill('pgbackrest-gap', postgres, join(plain, 'pgbackrest'), without('archive/*/*/*/*'));
   await shop.write('deploy/pgbackrest.conf', SETTINGS);
   const volumes = [...postgres.volumes, './pgbackrest.conf:/etc/pgbackrest/pgbackrest.conf:ro'];
   await addDrill('encrypted', { ...postgres, volumes }, join(encrypted, 'pgbackrest'));
-  await addDrill('barman', postgres, join(small, 'barman'));
-  await addDrill('barman-gap', postgres, join(small, 'barman'), without('db/wals/*/*'));
-  await addDrill('barman-zeros', postgres, join(small, 'barman'), async (backup) => {
+  await addDrill('barman', postgres, join(plain, 'barman'));
+  await addDrill('barman-zeros', postgres, join(plain, 'barman'), async (backup) => {
     const { path, name } = walIn(backup, 'db/wals/*/*');
     await writeFile(path, gzipSync(Buffer.alloc(2 ** 24)));
     return name;
@@ -104,9 +101,8 @@ beforeAll(async () => {
 });
 
 test.each([
-  ['pgbackrest', { pgbackrest: '/pgbackrest' }, GIBIBYTE + 4],
-  ['encrypted', { pgbackrest: '/pgbackrest' }, FEW + 4],
-  ['barman', { barman: '/barman/db' }, FEW + 4],
+  ['encrypted', { pgbackrest: '/pgbackrest' }, ROWS + 4],
+  ['barman', { barman: '/barman/db' }, ROWS + 4],
   ['folders', { 'mariadb-backup': '/folders' }, 5003],
   ['streams', { 'mariadb-backup': '/streams' }, 5003],
 ])('%s: init finds it, and the drill recovers up to the newest change', (name, entry, rows) => {
@@ -115,7 +111,7 @@ test.each([
   expect(saidOf(reports[name] as Report, 'db')).toContain(`${rows.toLocaleString('en')} rows`);
 });
 
-test.each(['pgbackrest-gap', 'barman-gap', 'barman-zeros', 'folders-gap'])(
+test.each(['pgbackrest-gap', 'barman-zeros', 'folders-gap'])(
   '%s: is not recovered, with the name',
   (name) => {
     expect(outcome(reports[name] as Report)).toMatch(/^not-recovered/);

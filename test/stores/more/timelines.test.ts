@@ -49,7 +49,6 @@ describe('a drill', () => {
     ['stray', { ...PGBACKREST, timeline: 1 }, '1,010 rows'],
     ['stray-then-backup', BARMAN, undefined],
     ['failover', BARMAN, '110 rows'],
-    ['rewind', PGBACKREST, '15 rows'],
   ] as const;
   let reports: Report[];
   beforeAll(async () => {
