@@ -19,9 +19,12 @@ afterAll(() => shop[Symbol.asyncDispose]());
 const running = (script: string) => ({ image: PYTHON, init: true, command: ['python', '-c', script] });
 const idle = running('import time; time.sleep(9999)');
 
+/** It closes its port at once, and takes a moment to exit. */
 const EXITS_AFTER_A_REQUEST = `
-import http.server, sys
-http.server.HTTPServer(("", 3000), http.server.SimpleHTTPRequestHandler).handle_request()
+import http.server, sys, time
+with http.server.HTTPServer(("", 3000), http.server.SimpleHTTPRequestHandler) as server:
+    server.handle_request()
+time.sleep(2)
 sys.exit("Error: the key is wrong")`;
 
 const NEEDS_LICENSE = `grep -qs xxxx /media/license || exec sleep 1d

@@ -1,10 +1,14 @@
 // Looks at the services and their pages: once with the restored data and, if that leaves a doubt, once on empty volumes.
 import { EMPTY_SERVICES_STEP } from '../../../../model/empty-volumes-step.ts';
+import { monotonic, seconds } from '../../../../support/clock.ts';
+import { type Answer, waitUntil } from '../../../../support/poll.ts';
 import { noteInFull } from '../../../../support/redaction/in-full.ts';
+import { scaled } from '../../../../support/timeout-scale.ts';
 import { step } from '../../../../support/trace.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import { nameOf } from '../../../../project/compose/names.ts';
 import { listStarted } from '../../../deploy/containers.ts';
+import { listListeners } from '../../../deploy/listening.ts';
 import { readLastError, readLastWords, readLives } from '../../../deploy/lives.ts';
 import { servicesToStart, type Session } from '../../../deploy/session.ts';
 import { isLacking } from '../../../locate/origins/find-origins.ts';
@@ -186,8 +190,28 @@ async function visit(
 }
 
 async function listEnded(visits: readonly Visit[], session: Session): Promise<Visit[]> {
-  const ended = await Promise.all(visits.map((one) => hasEnded(one, session)));
+  const ended = await Promise.all(visits.map((one) => endsAfterVisit(one, session)));
   return visits.filter((_, index) => ended[index]);
+}
+
+/** Docker gives a container this long to exit. */
+const TO_EXIT = seconds(10);
+
+/** A service that is exiting closes its ports first. The engine reports its end later, on a busy machine by seconds. */
+function endsAfterVisit(one: Visit, session: Session): Promise<boolean> {
+  const answered = one.fronts.flatMap((front) => (typeof front === 'string' ? [] : front.address.port));
+  const limit = scaled(TO_EXIT);
+  const overAt = monotonic() + limit;
+  const lookAgain = async (): Promise<Answer<boolean>> => {
+    const open = one.container && answered.length > 0 ? await listListeners(one.container) : [];
+    if (await hasEnded(one, session)) return { done: true };
+    const closed = answered.find((port) => !open.some((listener) => listener.port === port));
+    return closed === undefined || monotonic() >= overAt
+      ? { done: false }
+      : { notYet: `it has closed port ${closed}, and may be exiting` };
+  };
+  // This limit runs out only if the engine does not answer.
+  return waitUntil(one.seen[0].service.name, lookAgain, { limit: seconds(limit + 60) });
 }
 
 async function explainEnd({ seen: [seen] }: Visit, { swarm }: Session): Promise<Visit> {
