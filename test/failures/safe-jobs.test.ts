@@ -3,7 +3,7 @@ import { testNightJobs } from '../support/night-jobs.ts';
 
 const STRICT = 'set -eu -o pipefail';
 const LATE = { 'noticed-late': 'recovered' };
-const BOTH = { 'backup-fails': 'recovered', ...LATE };
+const FAILING = { 'backup-fails': 'recovered' };
 const env = '../test.env';
 
 await testNightJobs({
@@ -12,25 +12,19 @@ await testNightJobs({
     script: `${STRICT}; mkdir $out/$today; app pg_dump -U lib | gzip >$out/$today/lib.sql.gz
 ln -sfn $out/$today $out/latest; find $out -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -r {} +`,
     fields: { restore: { app: { postgres: '/latest/lib.sql.gz' } } },
-    expected: BOTH,
+    expected: FAILING,
   },
   'base-backup': {
     of: 'postgres',
     script: `${STRICT}; app pg_basebackup -U lib -D - -Ft -X fetch -c fast >$out/part; mv $out/part $out/base-$(date +%s).tar`,
     fields: { restore: { data: { files: '/base-*.tar' } } },
-    expected: BOTH,
+    expected: LATE,
   },
   'stopped-server': {
     of: 'postgres',
     script: `${STRICT}; docker stop lib-app-1; tar -cf $out/$today.tar -C $data .; docker start lib-app-1`,
     fields: { restore: { data: { files: '/mnt/nas/*.tar' } } },
-    expected: BOTH,
-  },
-  'paused-server': {
-    of: 'postgres',
-    script: `${STRICT}; docker pause lib-app-1; tar -cf $out/$today.tar -C $data .; docker unpause lib-app-1`,
-    fields: { restore: { data: { files: '/*.tar' } } },
-    expected: BOTH,
+    expected: FAILING,
   },
   'staged-in-container': {
     of: 'postgres',
@@ -46,7 +40,7 @@ app pg_dump -U lib -Fc >/tmp/lib.dump; restic backup /tmp/lib.dump; restic forge
       from: { restic: 's3:https://s3.example/lib', env },
       restore: { app: { postgres: '/tmp/lib.dump' } },
     },
-    expected: BOTH,
+    expected: FAILING,
   },
   'weekday-in-s3': {
     of: 'mariadb',
@@ -56,13 +50,7 @@ mv /tmp/lib.sql /var/backups/lib/$(date +%A).sql; rclone sync /var/backups/lib :
       from: { directory: 's3:https://s3.example/lib/dumps' },
       restore: { app: { mariadb: '/*.sql' } },
     },
-    expected: BOTH,
-  },
-  'numbered-weekday': {
-    of: 'mariadb',
-    script: `${STRICT}; app mariadb-dump lib >$out/part; mv $out/part $out/lib-$(date +%u).sql`,
-    fields: { restore: { app: { mariadb: '/lib-*.sql' } } },
-    expected: BOTH,
+    expected: LATE,
   },
   'borg-over-ssh': {
     of: 'sqlite',

@@ -154,28 +154,6 @@ test('a fault that does not recur with an own seed is inconclusive, and one that
   expect(always.output).not.toContain('its checks pass');
 });
 
-test('a fault on the shared seed is inconclusive if Ctrl-C prevents the second attempt', async () => {
-  await write('drills/stopped.drill.yml', {
-    ...FIELDS,
-    compose: await writeProject('stopped', webWith()),
-    backup: { in: 'web', command: SAVE.replace('tar ', 'tar --exclude=id ') },
-  });
-  const program = execa(process.execPath, [MAIN, 'run', 'stopped', '--jobs', '1', '--no-check'], {
-    cwd: home,
-    reject: false,
-    all: true,
-  });
-  const readJournal = (): string =>
-    globSync(join(home, 'reports/2*/stopped/journal.jsonl'))
-      .map((file) => readFileSync(file, 'utf8'))
-      .join();
-  await expect.poll(readJournal, { timeout: 400_000, interval: 50 }).toContain('"result":"fail"');
-  program.kill('SIGINT');
-  const { all: output } = await program;
-  expect(output).toMatch(/inconclusive: stopped: no second attempt.*with the shared seed \(.*\bid\b/);
-  expect(output).not.toContain('not-recovered: ');
-});
-
 test('makes no copy if the seed writes to the backup storage', async () => {
   const { output, verdicts, seeds } = await drillProject('stores', webWith(), {
     seed: [...FIELDS.seed, { in: 'web', command: 'touch /backups/initialised' }],

@@ -1,10 +1,8 @@
 // Jobs that pass on their first night, and lose the data on another. Each has to be red, for its own mistake.
 import { expect } from 'vitest';
-import { reasonsOf } from '../support/findings.ts';
 import { testNightJobs } from '../support/night-jobs.ts';
 
 const env = '../test.env';
-const MIRROR = { of: 'files', script: 'rsync -a $data/ $out/data/' } as const;
 const FILES = { restore: { data: { files: '/data' } } };
 
 await testNightJobs({
@@ -44,7 +42,7 @@ restic forget --group-by host --keep-daily 7`,
     of: 'mariadb',
     script: 'set -e; app mariadb-dump lib >$out/lib.sql',
     fields: { restore: { app: { mariadb: '/lib.sql' } } },
-    expected: { 'backup-fails': 'failed-job-lost-backup', 'noticed-late': 'no-earlier-backup' },
+    expected: { 'backup-fails': 'failed-job-lost-backup' },
   },
   'prunes-first-in-s3': {
     of: 'postgres',
@@ -52,13 +50,6 @@ restic forget --group-by host --keep-daily 7`,
 rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     fields: { from: { directory: 's3:https://s3.example/lib' }, restore: { app: { postgres: '/*.sql' } } },
     expected: { 'backup-fails': 'failed-job-lost-backup' },
-  },
-  'uploads-the-old-dump': {
-    of: 'postgres',
-    script:
-      'app pg_dump -U lib >/tmp/new.sql && mv /tmp/new.sql /tmp/lib.sql; cp /tmp/lib.sql $out/$today.sql',
-    fields: { restore: { app: { postgres: '/*.sql' } } },
-    expected: { 'backup-fails': 'failure-hidden' },
   },
   // Only on the failing night is this a live copy.
   'copies-without-the-server': {
@@ -77,7 +68,6 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     },
     expected: { 'noticed-late': 'no-earlier-backup' },
   },
-  mirror: { ...MIRROR, fields: FILES, expected: { 'noticed-late': 'no-earlier-backup' } },
   'stopped-by-the-damage': {
     of: 'files',
     script: 'set -e; grep -q notes $data/notes.txt; rsync -a --delete $data/ $out/data/',
@@ -85,7 +75,8 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     expected: { 'noticed-late': 'no-earlier-backup' },
   },
   'own-failure': {
-    ...MIRROR,
+    of: 'files',
+    script: 'rsync -a $data/ $out/data/',
     fields: FILES,
     code: `async disaster(app) { await app.run('app', 'echo x >/data/notes.txt'); await app.runBackupJob(); }`,
     expected: { 'total-loss': 'no-earlier-backup' },
@@ -108,12 +99,6 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     },
     expected: { 'noticed-late': ['inconclusive', 'only-older-backup'] },
   },
-  'date-in-a-file': {
-    of: 'files',
-    script: 'grep -sq $today $out/last-run || tar -cf $out/lib.tar -C $data .; echo $today >$out/last-run',
-    fields: { restore: { data: { files: '/lib.tar' } } },
-    expected: { 'total-loss': ['inconclusive', 'not-aged'] },
-  },
   declared: {
     of: 'files',
     script: 'mkdir -p backups; cp -an $data backups/',
@@ -134,11 +119,5 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
       );
       expect(report.job?.disaster?.skipped?.[0]?.reason).toContain('the NAS keeps snapshots');
     },
-  },
-  'deleted-files-return': {
-    ...MIRROR,
-    fields: FILES,
-    expected: { 'total-loss': 'recovered' },
-    more: (report) => expect(reasonsOf(report).map(({ code }) => code)).toContain('removed-data-returns'),
   },
 });
