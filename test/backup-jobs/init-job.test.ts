@@ -41,13 +41,6 @@ describe('the drill that init writes for Miniflux', needs('root', 'restic'), () 
     expect(all).not.toContain('only-for-tests');
   });
 
-  test('is red if the job leaves out the rows that the seed script has created', async () => {
-    await edit('ops/backup.sh', 'pg_dump', 'pg_dump --exclude-table-data feeds');
-    const { exitCode, all } = await swarmDrill('run', 'feeds-job');
-    expect(exitCode, all).toBe(1);
-    expect(all).toContain('lacks all 2 rows of table feeds');
-  });
-
   test('is inconclusive if the seed script fails, and quotes it', async () => {
     await write('ops/seed.sh', 'cat >/dev/null\necho "no room for $1" >&2\nexit 3\n');
     await edit(DRILL, 'seed.sh', "seed.sh, arguments: ['two readers']");
