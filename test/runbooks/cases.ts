@@ -17,13 +17,12 @@ export interface Mistake {
   readonly blamed?: string;
   /** What the code of the finding or the failed program has to say. */
   readonly says: RegExp;
-  /** For a runbook that then hangs. */
-  readonly rto?: string;
 }
 
 export interface Case {
   readonly backup: Files;
-  readonly mistake: Mistake;
+  /** programs/runbook/blame.test.ts has the mistakes of other constructs. */
+  readonly mistake?: Mistake;
 }
 
 function tar(files: Readonly<Record<string, string>>): Promise<Buffer> {
@@ -63,36 +62,12 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   'all-volumes': {
     backup: { 'apps_uploads.tar': await tar(PICTURES) },
-    mistake: {
-      kind: 'a wrong ending of an archive',
-      file: 'tools/volumes.sh',
-      right: '$NAME.tar"',
-      wrong: '$NAME.tar.gz"',
-      blamed: 'docker run -it',
-      says: /Cannot open/,
-    },
   },
   overlay: {
     backup: { 'postgres/shop-night.sql.gz': orders, 'files/files-night.tar.gz': pictures },
-    mistake: {
-      kind: 'a wrong name of a network',
-      file: 'infrastructure/restore.sh',
-      right: 'NET=registry_inner',
-      wrong: 'NET=inner',
-      blamed: '--entrypoint psql',
-      says: /not found/,
-    },
   },
   select: {
     backup: { 'shop.sql': dumpOfShop() },
-    mistake: {
-      kind: 'a wait for a container that never comes',
-      file: 'scripts/db-restore',
-      rto: '40s',
-      right: 'quiz_db pg_isready',
-      wrong: 'quiz-db pg_isready',
-      says: /^runbook-hangs/,
-    },
   },
   tabs: {
     backup: { 'photos.sql.gz': orders },
@@ -106,13 +81,6 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   myst: {
     backup: { 'backup.tar.gz': gzipSync(await tar({ ...PICTURES, 'dumps/notes-night.sql': NOTES })) },
-    mistake: {
-      kind: 'a wrong folder in a mount',
-      file: 'docs/how-to/backups.md',
-      right: '$(pwd):/outside',
-      wrong: '$(pwd)/backups:/outside',
-      says: /Cannot open/,
-    },
   },
   'literal-blocks': {
     backup: { 'night.sql.gz': orders },
@@ -126,43 +94,14 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   make: {
     backup: { 'files.tgz': pictures },
-    mistake: {
-      kind: 'an owner that the image lacks',
-      file: 'Makefile',
-      right: 'www-data:www-data',
-      wrong: 'nginx:nginx',
-      says: /invalid user/,
-    },
   },
   argparse: {
     backup: { 'notes.sql': NOTES },
-    mistake: {
-      kind: 'a program that the image lacks',
-      file: 'scripts/db-restore',
-      right: '"notes load "',
-      wrong: '"sqlite3 "',
-      blamed: '["docker-compose"]',
-      says: /not found/,
-    },
   },
   posix: {
     backup: { 'night/rows.sql.gz': orders, 'night/pictures.tar.gz': pictures },
-    mistake: {
-      kind: 'a missing file at the start of a pipe',
-      file: 'scripts/restore.sh',
-      right: '$folder/rows.sql.gz',
-      wrong: '$folder/db.sql.gz',
-      says: /No such file/,
-    },
   },
   sidecar: {
     backup: { 'blog-night.gz': gzipSync(dumpOfBlog()) },
-    mistake: {
-      kind: 'a wrong password',
-      file: 'restore-database.sh',
-      right: 'MYSQL_PWD="$PASS"',
-      wrong: 'MYSQL_PWD="$ACCOUNT"',
-      says: /Access denied/,
-    },
   },
 };

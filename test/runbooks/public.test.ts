@@ -1,4 +1,4 @@
-// Twelve runbooks in the shape of public ones: each recovers as it is, and a usual mistake in it is found, with its line.
+// Twelve runbooks in the shape of public ones: each recovers as it is, and a usual mistake in some is found, with its line.
 import { basename } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
@@ -22,8 +22,9 @@ const lines = new Map<string, number>();
 beforeAll(async () => {
   const drills: Record<string, string> = {};
   for (const [name, one] of cases) {
-    const { drill, line } = await writeMistaken(shop, name, one);
     drills[name] = await writeCase(shop, name, one);
+    if (!one.mistake) continue;
+    const { drill, line } = await writeMistaken(shop, name, one, one.mistake);
     drills[`${name}-wrong`] = drill;
     lines.set(name, line);
   }
@@ -35,6 +36,7 @@ describe.for(cases)('%s', ([name, { mistake }]) => {
     expect(outcome(reports[name] as Report)).toMatch(/^recovered/);
   });
 
+  if (!mistake) return;
   test(`names the line of ${mistake.kind}`, () => {
     const report = reports[`${name}-wrong`] as Report;
     const [file, line] = [basename(mistake.file), lines.get(name)];

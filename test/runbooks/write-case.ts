@@ -1,9 +1,9 @@
 // Copies a case to where it is drilled, with its backup and the application.
-import { appendFile, cp, readFile, rename, writeFile } from 'node:fs/promises';
+import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFiles } from '../compose/support/projects.ts';
 import type { Shop } from '../own-backup/support/shop.ts';
-import type { Case } from './cases.ts';
+import type { Case, Mistake } from './cases.ts';
 
 /** @returns the path of its drill */
 export async function writeCase(shop: Shop, name: string, { backup }: Case, to = 'right'): Promise<string> {
@@ -19,12 +19,11 @@ export async function writeMistaken(
   shop: Shop,
   name: string,
   one: Case,
+  { file, right, wrong, blamed = wrong }: Mistake,
 ): Promise<{ readonly drill: string; readonly line: number }> {
-  const { file, right, wrong, blamed = wrong, rto } = one.mistake;
   const copied = await writeCase(shop, name, one, 'wrong');
   const drill = copied.replace(/\.drill\.yml$/, '-wrong$&');
   await rename(copied, drill);
-  if (rto !== undefined) await appendFile(drill, `rto: ${rto}\n`);
   const path = join(shop.path, 'wrong', name, file);
   const text = await readFile(path, 'utf8');
   const at = text.lastIndexOf(right);
