@@ -16,7 +16,20 @@ const NOT_RECOVERED: Readonly<Record<string, object>> = {
   'default-argument': { line: 28 },
 };
 
-const chosen = process.env['ONLY']?.split(',');
+/** One case of each shape. thorough/init-sample.test.ts has the drill files of all. */
+const DRILLED = [
+  'swarm-steps',
+  'capitals',
+  'numbered',
+  'volumes-from',
+  'default-argument',
+  'mariadb-folder',
+  'tiers',
+  'all-binds',
+  'sqlite-dump',
+];
+
+const chosen = process.env['ONLY']?.split(',') ?? DRILLED;
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
 
@@ -25,29 +38,18 @@ const SUITES = [
   ['jobs', JOBS],
 ] as const;
 
-describe.for(SUITES.filter(([, all]) => chosen?.some((name) => name in all) ?? true))(
+describe.for(SUITES.filter(([, all]) => chosen.some((name) => name in all)))(
   '%s',
   needs('sqlite3', 'Postgres', 'MariaDB'),
   ([, all]) => {
-    const cases = Object.entries(all).filter(([name]) => chosen?.includes(name) ?? true);
-    const questions: number[] = [];
+    const cases = Object.entries(all).filter(([name]) => chosen.includes(name));
     let reports: Readonly<Record<string, Report>>;
 
     beforeAll(async () => {
       const drills: Record<string, string> = {};
-      for (const [name, one] of cases) {
-        const { file, asked } = await answerInit(shop, name, one);
-        drills[name] = file;
-        questions.push(asked.length);
-      }
-      if (process.env['SHOW']) console.log(`questions: ${questions.join(' ')}`);
+      for (const [name, one] of cases) drills[name] = (await answerInit(shop, name, one)).file;
       reports = await runDrills(drills);
     });
-
-    if (!chosen)
-      test('get at most two questions in the median', () => {
-        expect(questions.filter((number) => number <= 2).length).toBeGreaterThan(cases.length / 2);
-      });
 
     test.for(cases.map(([name]) => name))('%s', (name) => {
       const [report, params] = [reports[name] as Report, NOT_RECOVERED[name]];
