@@ -26,25 +26,25 @@ const STOPPED = new DrillError('stopped by a signal', { code: 'stopped' });
 
 const finding = (code: string, output: RegExp): object => ({ blame: 'finding', code, output });
 
-export const TROUBLES: readonly Trouble[] = [
-  {
-    name: 'the vault is full',
-    prepare: (vault) => vault.host.exec(['sh', '-c', 'head -c 96M /dev/zero >/vault/ballast']),
-    end: (vault) => vault.host.exec(['rm', '/vault/ballast']),
-    expected: finding('vault-full', /no space left/i),
-  },
-  {
-    name: 'the vault is unreachable',
-    strike: (vault) => vault.host.disconnect(),
-    end: (vault) => vault.host.reconnect(),
-    expected: finding('vault-unreachable', /ssh|connection|timeout|broken pipe/i),
-  },
-  {
-    name: 'Ctrl-C is pressed',
-    strike: async (_, stop) => stop.abort(STOPPED),
-    expected: { code: 'stopped', blame: 'harness', message: 'stopped by a signal' },
-  },
-];
+export const VAULT_FULL: Trouble = {
+  name: 'the vault is full',
+  prepare: (vault) => vault.host.exec(['sh', '-c', 'head -c 96M /dev/zero >/vault/ballast']),
+  end: (vault) => vault.host.exec(['rm', '/vault/ballast']),
+  expected: finding('vault-full', /no space left/i),
+};
+
+export const VAULT_UNREACHABLE: Trouble = {
+  name: 'the vault is unreachable',
+  strike: (vault) => vault.host.disconnect(),
+  end: (vault) => vault.host.reconnect(),
+  expected: finding('vault-unreachable', /ssh|connection|timeout|broken pipe/i),
+};
+
+export const CTRL_C: Trouble = {
+  name: 'Ctrl-C is pressed',
+  strike: async (_, stop) => stop.abort(STOPPED),
+  expected: { code: 'stopped', blame: 'harness', message: 'stopped by a signal' },
+};
 
 const SILENT = { stepStarted: () => undefined, stepEnded: () => undefined, waiting: () => undefined };
 

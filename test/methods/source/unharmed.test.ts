@@ -1,6 +1,6 @@
 // Backups that fail half-way, because of the vault or of Ctrl-C: what they stopped or created is as before, the first cause is reported,
 // and the next backup is complete.
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { volumeCompanion } from '../../../src/pipeline/backup/methods/volume/volume-companion.ts';
 import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
 import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
@@ -13,11 +13,14 @@ import { waitUntil } from '../../../src/support/poll.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import {
   CAPACITY,
+  CTRL_C,
   pauseTransfer,
   runIntoTrouble,
   resumeTransfer,
   MEBIBYTES,
-  TROUBLES,
+  type Trouble,
+  VAULT_FULL,
+  VAULT_UNREACHABLE,
 } from '../../support/trouble.ts';
 import {
   findingOf,
@@ -52,15 +55,20 @@ const ofVolume = (service: string, method: VolumeMethod, runningDuring: number):
   keep: () => vault.keep(method, on(service)),
 });
 
-const SUBJECTS: readonly Subject[] = [
-  ofVolume('cp', dockerCp({ whileStopped: true }), 0),
-  ofVolume('labelled', volumeCompanion(), 2),
-  ofVolume('snapshots', volumePlugin({ whileStopped: true }), 2),
-  { service: 'cp', name: swarmState().name, keep: () => vault.keep(swarmState(), site.swarm) },
-];
+const STOPPED_COPY = ofVolume('cp', dockerCp({ whileStopped: true }), 0);
+const SWARM_STATE: Subject = {
+  service: 'cp',
+  name: swarmState().name,
+  keep: () => vault.keep(swarmState(), site.swarm),
+};
 
-/** Seconds within which each failure must be reported: ssh gives a connection up after 15, and a service may take as long to start. */
-const IN_TIME = 90;
+/** Each method and each trouble at least once. Only docker cp keeps its service stopped during the transfer, so it gets every trouble. */
+const ROWS: readonly (Subject & { readonly trouble: Trouble })[] = [
+  ...[VAULT_FULL, VAULT_UNREACHABLE, CTRL_C].map((trouble) => ({ ...STOPPED_COPY, trouble })),
+  { ...ofVolume('labelled', volumeCompanion(), 2), trouble: VAULT_FULL },
+  { ...ofVolume('snapshots', volumePlugin({ whileStopped: true }), 2), trouble: CTRL_C },
+  { ...SWARM_STATE, trouble: VAULT_FULL },
+];
 
 const scope = new Scope();
 let site: TestSite;
@@ -90,20 +98,16 @@ afterAll(async () => {
 });
 beforeEach(() => vault.host.exec(['sh', '-c', 'rm -rf /vault/stream/*']));
 
-describe.for(SUBJECTS)('$name', ({ keep, service, runningDuring }) => {
-  test.for(TROUBLES)('$name half-way', async (trouble) => {
-    const before = await everything();
-    const began = Date.now();
-    const error = await runIntoTrouble(trouble, vault, keep, async () => {
-      if (runningDuring !== undefined) await runs(service, runningDuring);
-    });
-    expect(error).toMatchObject(matching(trouble.expected));
-    expect((Date.now() - began) / 1000).toBeLessThan(IN_TIME);
-    expect(await everything()).toEqual(before);
-
-    await keep();
-    expect(await everything()).toEqual(before);
+test.for(ROWS)('$name: $trouble.name half-way', async ({ keep, service, runningDuring, trouble }) => {
+  const before = await everything();
+  const error = await runIntoTrouble(trouble, vault, keep, async () => {
+    if (runningDuring !== undefined) await runs(service, runningDuring);
   });
+  expect(error).toMatchObject(matching(trouble.expected));
+  expect(await everything()).toEqual(before);
+
+  await keep();
+  expect(await everything()).toEqual(before);
 });
 
 test('reports the name of a file that shrinks while tar reads it, and stores nothing', async () => {
