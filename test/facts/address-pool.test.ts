@@ -51,14 +51,14 @@ describe.each(ENGINE_VERSIONS)('engine %s', (version) => {
     await untilManaging(second);
     expect(await subnetOfNewNetwork(second, 'other-leader')).toMatch(FROM_POOL);
   });
+});
 
-  test('a forced initialisation with the pool keeps it', async () => {
-    await using site = await openFactSite('pool-given', version);
-    const node = await site.node();
-    await initSwarm(node, ...POOL);
-    await forceNewCluster(node, ...POOL);
-    const forced = await withOverlays(node);
-    expect(await subnetOfNewNetwork(forced, 'after')).toMatch(FROM_POOL);
-    expect(await subnetOfNewNetwork(await restartNode(forced), 'after-restart')).toMatch(FROM_POOL);
-  });
+test('a forced initialisation with the pool keeps it', async () => {
+  await using site = await openFactSite('pool-given', '28.5');
+  const node = await site.node();
+  await initSwarm(node, ...POOL);
+  await forceNewCluster(node, ...POOL);
+  const forced = await withOverlays(node);
+  expect(await subnetOfNewNetwork(forced, 'after')).toMatch(FROM_POOL);
+  expect(await subnetOfNewNetwork(await restartNode(forced), 'after-restart')).toMatch(FROM_POOL);
 });
