@@ -38,7 +38,6 @@ export const GUARDED_LIBRARIES = {
   commander: ['src/cli/**', 'src/terminal/**'],
   'cli-table3': ['src/terminal/**'],
   'log-update': ['src/terminal/**'],
-  picocolors: ['src/terminal/palette.ts'],
   'ci-info': ['src/terminal/audience.ts'],
   'proper-lockfile': ['src/records/evidence/ledger/lock.ts'],
   nodemailer: ['src/records/nights/notify/mail.ts'],

@@ -1,7 +1,21 @@
-// Colours for one stream: none with NO_COLOR or without a terminal.
-import pc from 'picocolors';
+// Colours for one stream. A file or a pipe gets none; for a terminal, Node.js decides by NO_COLOR, FORCE_COLOR and TERM.
+import { styleText } from 'node:util';
 
-export type Palette = ReturnType<typeof pc.createColors>;
+type Style = 'bold' | 'cyan' | 'dim' | 'green' | 'red' | 'yellow';
 
-export const createPalette = (stream?: NodeJS.WriteStream): Palette =>
-  pc.createColors(stream?.isTTY === true && pc.isColorSupported);
+export type Palette = Readonly<Record<Style, (text: string) => string>>;
+
+export function createPalette(stream?: NodeJS.WriteStream): Palette {
+  const paint =
+    (style: Style) =>
+    (text: string): string =>
+      stream?.isTTY ? styleText(style, text, { stream }) : text;
+  return {
+    bold: paint('bold'),
+    cyan: paint('cyan'),
+    dim: paint('dim'),
+    green: paint('green'),
+    red: paint('red'),
+    yellow: paint('yellow'),
+  };
+}
