@@ -1,5 +1,5 @@
 # swarm-drill with the programs that read backups, for hosts without Node.js. See docs/reference/container-image.md.
-# The base has to be Debian 13 with Node.js 26 and npm. All other programs come from Debian's packages.
+# The base has to be Debian 13 with npm and Node.js 26.10 or newer. All other programs come from Debian's packages.
 ARG BASE=node:26-trixie-slim
 
 # Makes the npm package, and installs its dependencies at the versions of the lock file.
@@ -18,7 +18,7 @@ ARG DEBIAN_FRONTEND=noninteractive
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends \
       borgbackup rclone restic \
-      7zip age bzip2 gpg gpg-agent xz-utils zstd \
+      7zip age bzip2 gpg gpg-agent xz-utils \
       ca-certificates docker-cli docker-compose git libnss-wrapper openssh-client tini \
  && rm -rf /var/lib/apt/lists/*
 COPY --from=package /package /usr/local/lib/node_modules/swarm-drill

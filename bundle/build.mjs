@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { NEEDED_NODE, OLDEST_NODE } from '../src/support/node-version.mjs';
 import { licensesOf } from './licenses.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -25,8 +26,8 @@ const opening = (version) => `#!/usr/bin/env node
 // swarm-drill ${version}: \`manifest\`, \`swarm backup\` and \`swarm restore\` in one file. The licenses of what it contains are at its end.
 'use strict';
 import('node:module').then(({ createRequire }) => {
-if (Number.parseInt(process.versions.node) < 26) {
-  console.error('swarm-drill: Node.js ' + process.versions.node + ' is too old for this single-file build of swarm-drill, which needs version 26 or newer\\nwhat to do: Upgrade Node.js to a current version.');
+if (process.versions.node.split('.', 2).reduce((major, minor) => major * 1000 + Number(minor)) < ${OLDEST_NODE.major * 1000 + OLDEST_NODE.minor}) {
+  console.error('swarm-drill: Node.js ' + process.versions.node + ' is too old for this single-file build of swarm-drill, which needs ${NEEDED_NODE}\\nwhat to do: Upgrade Node.js to a current version.');
   process.exit(2);
 }
 const require = createRequire(process.argv[1]), module = { exports: {} };`;

@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
-        with: { node-version: 26, package-manager-cache: false }
+        with: { node-version: ^26.10, package-manager-cache: false }
       # Without root, the tests that need an embedded lab or a database server are skipped.
       - run: sudo --set-home env "PATH=$PATH" .ci/run
 
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
-        with: { node-version: 26, package-manager-cache: false }
+        with: { node-version: ^26.10, package-manager-cache: false }
       - name: A built-in drill, in the clone
         run: npm run drill -- single-manager
       - name: Install the package in a new project

@@ -25,7 +25,7 @@ runs:
   steps:
     - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
       with:
-        node-version: 26
+        node-version: ^26.10
         package-manager-cache: false
 
     - name: Choose the week's images

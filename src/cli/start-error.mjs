@@ -12,15 +12,6 @@ export class StartError extends Error {
   }
 }
 
-/** @throws {StartError} for a Node.js that is too old */
-export function requireNode() {
-  if (Number.parseInt(process.versions.node) >= 26) return;
-  throw new StartError(
-    `expected Node.js 26 or newer, got ${process.versions.node}\n` +
-      'what to do: Install a current Node.js from https://nodejs.org.',
-  );
-}
-
 /** Some distributions build Node.js without it. @throws {StartError} */
 export function requireTypeStripping() {
   if (process.features.typescript) return;

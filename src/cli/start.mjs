@@ -7,7 +7,8 @@ import module from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { completeSearchPath } from '../support/program/search-path.mjs';
-import { requireNode, requireTypeStripping, StartError } from './start-error.mjs';
+import { requireNode } from '../support/node-version.mjs';
+import { requireTypeStripping, StartError } from './start-error.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const isClone = existsSync(join(root, 'src'));
@@ -18,7 +19,7 @@ completeSearchPath();
 const ended = new AbortController();
 process.once('exit', () => ended.abort());
 try {
-  requireNode();
+  requireNode(StartError);
   const args = process.argv.slice(2);
   await (isClone ? startClone(args) : runMain());
 } catch (error) {

@@ -101,7 +101,7 @@ test('the library can be imported, and the command refuses a Node.js that is too
   const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.18.3' } })`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(older)}`;
   expect((await project.run('node', preload, 'node_modules/.bin/swarm-drill')).stderr).toContain(
-    'expected Node.js 26 or newer, got 20.18.3',
+    'expected Node.js 26.10 or newer, got 20.18.3',
   );
 });
 

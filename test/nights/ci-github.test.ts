@@ -83,7 +83,7 @@ test.for([
 test('calls the action of the installed package, whose inputs actionlint knows', async (context) => {
   const { text, jobs } = await generate(['nightly']);
   expect(jobs.night.steps.slice(1)).toMatchObject([
-    { with: { 'node-version': 26 } },
+    { with: { 'node-version': '^26.10' } },
     { run: 'npm ci --allow-git=root' },
     { uses: './node_modules/swarm-drill/entry/github-action' },
   ]);

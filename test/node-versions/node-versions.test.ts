@@ -21,7 +21,7 @@ await useNewerJavaScript();
 const withoutNotes = (printed: string): string =>
   printed.replaceAll(/^npm warn (?:Unknown \w+ config |(?:allow|install)-scripts).*\n?/gm, '');
 
-test.for(['26.1'])('installs and runs a drill in Node.js %s', async (version, context) => {
+test.for(['26.10'])('installs and runs a drill in Node.js %s', async (version, context) => {
   const folder = await folderOfNode(context, version);
   await using project = await InstalledPackage.create({ PATH: `${folder}:${process.env['PATH']}` });
   expect(withoutNotes(project.warnings)).toBe('');

@@ -1,7 +1,7 @@
 // What a dump is, by its first bytes: names say little, and some programs compress what is compressed already.
 import { Readable } from 'node:stream';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
-import { decompressorFor, readStart } from '../../support/program/decompress.ts';
+import { decompressorFor, isOfCompression, readStart } from '../../support/program/decompress.ts';
 import { refuseGarbled } from './garbled-dump.ts';
 import { harmless } from '../../support/redaction/sentence.ts';
 
@@ -158,7 +158,7 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
       `${name}: cannot be decompressed, because ${message}`,
       'Install the missing decompression program on the machine that runs swarm-drill.',
     );
-  if (code !== 'filter-failed' && !code.startsWith('Z_')) return cause;
+  if (code !== 'filter-failed' && !isOfCompression(code)) return cause;
   return hasTerminalLines ? throughTerminal(name) : damagedDump(name, cause);
 }
 

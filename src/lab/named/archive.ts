@@ -1,14 +1,14 @@
 // Reads image archives from `docker save`, `podman save` or `skopeo copy`, and streams selected images to `docker load`. Each is read twice
 // and never held in memory.
 import { createReadStream } from 'node:fs';
-import { open, readFile, stat, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { pipeline as pipeStreams, Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { type Pack, pack } from 'tar-stream';
 import { DrillError, reasonOf } from '../../support/errors.ts';
+import { decompressorFor, readStart } from '../../support/program/decompress.ts';
 import { eachEntry } from '../../support/program/tar-entries.ts';
 import { cached, keyOf } from '../image/cache.mjs';
 import { type ArchivedImage, type ArchiveTexts, imagesIn } from './archive-index.ts';
@@ -99,18 +99,9 @@ export function finishArchive(tar: Pack, images: readonly RenamedImage[]): void 
   tar.finalize();
 }
 
-async function openTar(path: string): Promise<Readable> {
-  const unpack = await decompressorOf(path);
-  const file = createReadStream(path, { highWaterMark: 1024 * 1024 });
-  // The reader gets errors of the file.
-  return unpack ? pipeStreams(file, unpack, () => undefined) : file;
-}
-
 /** Goes by the contents, not the file name. */
-async function decompressorOf(path: string) {
-  await using file = await open(path);
-  const start = Buffer.alloc(4);
-  await file.read(start, 0, 4, 0);
-  if (start.readUInt16BE() === 0x1f8b) return createGunzip();
-  return start.readUInt32LE() === 0xfd2fb528 ? createZstdDecompress() : undefined;
+async function openTar(path: string): Promise<Readable> {
+  const { head, from } = await readStart(createReadStream(path, { highWaterMark: 1024 * 1024 }));
+  const decompress = decompressorFor(head.toString('latin1'));
+  return decompress ? decompress(from(0)) : from(0);
 }

@@ -10,6 +10,7 @@ import { isWithin } from '../../project/mounts/project.ts';
 import { count } from '../../support/count.ts';
 import { PROJECT } from '../../support/project.ts';
 import type { Project } from './project.ts';
+import { NEEDED_NODE } from '../../support/node-version.mjs';
 
 export interface Need {
   readonly term: string;
@@ -68,5 +69,5 @@ async function describeInstallation(packages: readonly string[]): Promise<string
   const install = manifest.includes('"swarm-drill"')
     ? '`npm ci --allow-git=root`'
     : '`npm install --save-dev --allow-git=root <git URL of swarm-drill>`';
-  return `Install ${list(['Node.js 26', 'git', ...packages])}. Clone this project, add the files that git lacks, and run ${install} in it.`;
+  return `Install ${list([NEEDED_NODE, 'git', ...packages])}. Clone this project, add the files that git lacks, and run ${install} in it.`;
 }

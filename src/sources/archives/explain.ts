@@ -1,6 +1,7 @@
 // Says which archive can't be read, and why, in the words of the program that tried.
 import { DrillError, finding, labFailure, reasonOf, usage } from '../../support/errors.ts';
 import { isOfMachine } from '../../support/program/machine-failure.ts';
+import { isOfCompression } from '../../support/program/decompress.ts';
 
 /**
  * Returns a finding for what a program says about an archive, and `usage` for a missing program or key. Any other error says nothing about the
@@ -9,7 +10,7 @@ import { isOfMachine } from '../../support/program/machine-failure.ts';
  */
 export function explainArchive(archive: string, place: string, error: unknown): unknown {
   const { code = '', blame, hint } = error as Partial<DrillError>;
-  const isOfArchive = error instanceof DrillError || code.startsWith('Z_');
+  const isOfArchive = error instanceof DrillError || isOfCompression(code);
   if (!isOfArchive || code === 'store-failed' || blame === 'lab') return error;
   const reason = `${archive}: ${reasonOf(error).replace(/^sh: /, '')} (backup source: ${place})`;
   if (code === 'command-missing' || blame === 'usage')

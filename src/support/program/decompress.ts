@@ -1,23 +1,35 @@
 // Looks at the first bytes of a stream, which say whether it is compressed, and removes the compression.
-import { pipeline, Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import { pipeline, Readable, type Transform } from 'node:stream';
+import { constants, createGunzip, createZstdDecompress } from 'node:zlib';
 import { filter } from './command.ts';
 
 type Decompress = (input: Readable) => Readable;
 
 const by =
-  (program: string, ...options: readonly string[]): Decompress =>
+  (program: string): Decompress =>
   (input) =>
-    filter(program, ['-dc', ...options], input);
+    filter(program, ['-dc'], input);
 
-/**
- * The zstd of Node.js 26.1 reads a truncated file without an error, and the output of `pzstd` as empty, so the program is used. It needs
- * `--long=31` for a file that was written with that option.
- */
+/** A failure of either stream reaches the reader. */
+const through =
+  (create: () => Transform): Decompress =>
+  (input) =>
+    pipeline(input, create(), () => undefined);
+
+const createUnzstd = (): Transform =>
+  createZstdDecompress({
+    // Otherwise a file would end, without an error, at a damaged frame or one that is cut off in its first bytes.
+    rejectGarbageAfterEnd: true,
+    // As `zstd --long=31`. Only a file that was written with such a window takes that much memory.
+    params: { [constants.ZSTD_d_windowLogMax]: 31 },
+    // One block. With the default of 16 KiB, reading takes twice as long.
+    chunkSize: 128 * 1024,
+  });
+
 const COMPRESSIONS: readonly (readonly [start: RegExp, decompress: Decompress])[] = [
-  // Its failure reaches the reader.
-  [/^\x1f\x8b/, (input) => pipeline(input, createGunzip(), () => undefined)],
-  [/^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, by('zstd', '--long=31')],
+  [/^\x1f\x8b/, through(createGunzip)],
+  // `pzstd` begins with a skippable frame.
+  [/^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, through(createUnzstd)],
   [/^BZh[1-9]/, by('bzip2')],
   [/^\xfd7zXZ\0/, by('xz')],
   [/^(?:\x04\x22|\x02\x21)\x4d\x18/, by('lz4')],
@@ -26,6 +38,10 @@ const COMPRESSIONS: readonly (readonly [start: RegExp, decompress: Decompress])[
 /** @param start the first bytes, one character each @returns what removes the compression; undefined if there is none */
 export const decompressorFor = (start: string): Decompress | undefined =>
   COMPRESSIONS.find(([magic]) => magic.test(start))?.[1];
+
+/** Whether the code of an error is one with which Node.js rejects compressed data. */
+export const isOfCompression = (code: string): boolean =>
+  /^(?:Z_|ZSTD_error_(?!memory_allocation)|ERR_TRAILING_JUNK_AFTER_STREAM_END)/.test(code);
 
 /** Enough to recognise a tar, the table of contents in one that pg_dump wrote, and the header of a dump in SQL. */
 const HEAD_BYTES = 4096;

@@ -40,6 +40,7 @@ const PLAIN_JAVASCRIPT = [
   ...['src/cli/start-error.mjs'],
   ...[
     'src/support/lock.mjs',
+    'src/support/node-version.mjs',
     'src/support/cache-directory.mjs',
     'src/support/program/search-path.mjs',
     'src/lab/image/base.mjs',
@@ -181,7 +182,7 @@ test('runs in the Node.js that started it, also at the first start', async () =>
   expect((await start(['node'])).stdout).toBe(process.execPath);
 });
 
-test.each(['20.19.0', '24.21.0', '25.9.0'])(
+test.each(['20.19.0', '24.21.0', '25.11.0', '26.9.0'])(
   'refuses Node.js %s before it installs anything',
   async (node) => {
     const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${node}' } })`;
@@ -189,7 +190,7 @@ test.each(['20.19.0', '24.21.0', '25.9.0'])(
       NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(older)}`,
     });
     expect(exitCode).toBe(2);
-    expect(stderr).toContain(`expected Node.js 26 or newer, got ${node}`);
+    expect(stderr).toContain(`expected Node.js 26.10 or newer, got ${node}`);
     expect(await installs()).toBe(0);
   },
 );

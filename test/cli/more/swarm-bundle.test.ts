@@ -81,7 +81,7 @@ test('refuses an older Node.js in words', { timeout: 240_000 }, async (context) 
   expect({ exitCode, stderr }).toEqual({
     exitCode: 2,
     stderr:
-      'swarm-drill: Node.js 20.9.0 is too old for this single-file build of swarm-drill, which needs version 26 or newer\nwhat to do: Upgrade Node.js to a current version.',
+      'swarm-drill: Node.js 20.9.0 is too old for this single-file build of swarm-drill, which needs Node.js 26.10 or newer\nwhat to do: Upgrade Node.js to a current version.',
   });
 });
 

@@ -37,7 +37,7 @@ function baseRecipe(): ImageRecipe {
     'opt/node/etc/npmrc': 'cafile=/opt/node/etc/authorities.pem\n',
   };
   const after = [
-    install(['node', 'nodejs=26']),
+    install(['node', 'nodejs=26.10']),
     'for name in node npm npx; do ln -s /opt/node/bin/$name "$1/usr/local/bin"; done',
   ];
   return {

@@ -6,6 +6,7 @@ import { bundledVersion, isClone, PACKAGE, STARTED } from '../../../support/proj
 import { commandLine } from '../../../support/program/shell.ts';
 import { replaceAtomically } from '../../../support/write-file.ts';
 import { resolveOutput } from '../../../swarm-backup/file/paths.ts';
+import { NEEDED_NODE } from '../../../support/node-version.mjs';
 
 const examples = `
 Examples:
@@ -24,7 +25,7 @@ export const bundleCommand = new Command('bundle')
       await replaceAtomically(file, (temporary) => writeFile(temporary, text, { mode: 0o755 }));
       const copy = commandLine(['scp', relative(process.cwd(), file)]);
       console.log(
-        `wrote ${file}: it needs Node.js 26 or newer, and nothing else\nto copy it to a manager: ${copy} root@manager-1:/usr/local/sbin/swarm-drill`,
+        `wrote ${file}: it needs ${NEEDED_NODE}, and nothing else\nto copy it to a manager: ${copy} root@manager-1:/usr/local/sbin/swarm-drill`,
       );
     },
   );

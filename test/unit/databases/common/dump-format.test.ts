@@ -19,7 +19,7 @@ const open = (content: string | Buffer, size = 1000) => {
 const pack = (program: string, input: string | Buffer): Buffer =>
   execFileSync(program, ['-c'], { input, maxBuffer: 2 ** 30 });
 
-const PROGRAMS = ['gzip', 'zstd', 'bzip2', 'xz', 'lz4'];
+const PROGRAMS = ['gzip', 'zstd', 'pzstd', 'bzip2', 'xz', 'lz4'];
 
 test.for(PROGRAMS)('opens what %s has compressed, also after gzip, and in two parts', async (program) => {
   expect(await text((await open(pack(program, SQL))).stream)).toBe(SQL);
@@ -32,12 +32,34 @@ test.for(PROGRAMS)('says that a file of %s ends too early', async (program) => {
   const packed = pack(program, SQL);
   const reason =
     /^shop\.dump is damaged or truncated \(.*(?:unexpected|premature|unfinished|incomplete).*\)$/i;
-  for (const end of [packed.length - 40_000, 12]) {
+  for (const end of [packed.length - 40_000, 11]) {
     const read = open(packed.subarray(0, end)).then(({ stream }) => text(stream));
     expect(await failureOf(read)).toMatchObject({
       ...finding('damaged-dump'),
       message: expect.stringMatching(reason),
     });
+  }
+});
+
+test('opens zstd with the largest window, and without the program', async () => {
+  const packed = execFileSync('zstd', ['-c', '--long=31'], { input: SQL });
+  vi.stubEnv('PATH', '/nowhere');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await text((await open(packed)).stream)).toBe(SQL);
+});
+
+const FRAME = pack('zstd', SQL);
+
+test.for([
+  ['a second frame that is cut off in its magic number', [FRAME, FRAME.subarray(0, 2)]],
+  ['a second frame without its last byte', [FRAME, FRAME.subarray(0, -1)]],
+  ['a message between its frames', [FRAME, Buffer.from('warning\n'), FRAME]],
+  ['zeros at its end', [FRAME, Buffer.alloc(512)]],
+  ['a wrong checksum', [FRAME.subarray(0, -4), Buffer.alloc(4)]],
+] as const)('says that zstd is damaged with %s', async ([, parts]) => {
+  for (const size of [FRAME.length, 1000]) {
+    const read = open(Buffer.concat(parts), size).then(({ stream }) => text(stream));
+    expect(await failureOf(read)).toMatchObject(finding('damaged-dump'));
   }
 });
 

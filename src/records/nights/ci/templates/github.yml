@@ -47,7 +47,7 @@ jobs:
           persist-credentials: false
       @@#isInstalled@@
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
-        with: { node-version: 26, package-manager-cache: false }
+        with: { node-version: ^26.10, package-manager-cache: false }
       - run: npm ci --allow-git=root
         @@#installed@@
         working-directory: '@@.@@'
@@ -84,7 +84,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       @@#isInstalled@@
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
-        with: { node-version: 26, package-manager-cache: false }
+        with: { node-version: ^26.10, package-manager-cache: false }
       - run: npm ci --allow-git=root
         @@#installed@@
         working-directory: '@@.@@'

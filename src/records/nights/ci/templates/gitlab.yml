@@ -10,7 +10,7 @@
 
 .swarm-drill:
   stage: test
-  image: node:26-trixie
+  image: node:26-trixie # 26.10 or newer
   # Needs a runner with `privileged = true` and `volumes = ["/certs/client", "/cache"]`. On a dedicated runner with the shell executor,
   # remove `image`, `services` and the variables DOCKER_*: its engine, or its embedded lab, keeps the images.
   services:
