@@ -38,6 +38,7 @@ export const GUARDED_LIBRARIES = {
   commander: ['src/cli/**', 'src/terminal/**'],
   'cli-table3': ['src/terminal/**'],
   'log-update': ['src/terminal/**'],
+  '@exodus/bytes/encoding-lite.js': ['src/support/decode-text.ts'],
   'ci-info': ['src/terminal/audience.ts'],
   'proper-lockfile': ['src/records/evidence/ledger/lock.ts'],
   nodemailer: ['src/records/nights/notify/mail.ts'],

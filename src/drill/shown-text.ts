@@ -8,6 +8,7 @@ import { sha256 } from '../support/sha256.ts';
 import { salvageYaml, yamlLine } from '../support/yaml.ts';
 import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
 import type { Drill } from './plan.ts';
+import { decodeLoosely } from '../support/decode-text.ts';
 
 /**
  * A harmless part of a path: a word, a number, a word followed by a number, or a short mix such as `v1`. A
@@ -88,7 +89,7 @@ export function withoutTyped(error: unknown, text: string, kind: keyof typeof SH
  * stored backup, each value is replaced by `…`. A digest of the file still reveals changes to these values.
  */
 export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'plan'>): Promise<string> {
-  const text = await readFile(file, 'utf8');
+  const text = decodeLoosely(await readFile(file));
   return recordedText(
     file,
     text,

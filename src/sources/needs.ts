@@ -4,6 +4,7 @@ import type { StorePlace } from './kind.ts';
 import { storeKindOf, type StoreSource } from './kinds.ts';
 import { readToolEnvironment, resolvePath } from './tool.ts';
 import { collectedOf } from './collected.ts';
+import { decodeLoosely } from '../support/decode-text.ts';
 
 export interface StoreNeeds extends StorePlace {
   /** Absolute paths: the `env` file, those that it names, and keys. */
@@ -15,7 +16,7 @@ export async function findStoreNeeds(source: StoreSource, base: string): Promise
   const named = [source.env, source.key, source['passphrase-file']];
   const files = named.flatMap((name) => (name === undefined ? [] : resolvePath(base, name)));
   const { path, packages, usesSsh } = storeKindOf(source).placeOf(source);
-  const keyText = source.key && (await readFile(resolvePath(base, source.key), 'latin1').catch(() => ''));
+  const keyText = source.key && (await readFile(resolvePath(base, source.key)).then(decodeLoosely, () => ''));
   // A backup job's env file may name production's credentials, which its drill does not read.
   const inEnv = collectedOf(source)?.files ?? (await namedInEnv(source.env, base));
   return {

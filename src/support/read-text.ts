@@ -1,6 +1,7 @@
-// Reads text files as people save them: with a byte order mark, as UTF-16, with lines that end as on Windows.
+// Reads users' text files, up to a limit on their size.
 import { readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
+import { decodeText } from './decode-text.ts';
 import { DrillError, usage } from './errors.ts';
 import { systemReason } from './system-error.ts';
 
@@ -61,31 +62,3 @@ const unreadable = (file: string, error: unknown): DrillError =>
     `${file}: ${systemReason(error)}`,
     'Check that the path is correct, and that it names a readable file.',
   );
-
-/**
- * Returns the text without its byte order mark, with line ends as on Linux.
- * @param name of the file, for messages
- * @throws DrillError `usage` that names the first place that is no text in UTF-8 or UTF-16, never what is there: it may be a password
- */
-export function decodeText(bytes: Uint8Array, name: string): string {
-  const head = Buffer.from(bytes.subarray(0, 4)).toString('latin1');
-  const encoding = ENCODINGS.find(({ marks }) => marks.test(head))?.label;
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    if (!text.includes('\0')) return text.replaceAll(/\r\n?/g, '\n');
-  } catch {
-    // Its place is looked for below.
-  }
-  const [before = ''] = new TextDecoder(encoding).decode(bytes).split(/[\0\ufffd]/, 1);
-  const lines = before.split(/\r\n?|\n/);
-  throw usage(
-    `${name}, line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}: not valid UTF-8`,
-    'Save the file as UTF-8. If an old Windows program wrote the file, convert it with `iconv -f WINDOWS-1252 -t UTF-8`.',
-  );
-}
-
-/** By what they begin with: a byte order mark, or letters next to zeros. */
-const ENCODINGS = [
-  { label: 'utf-16le', marks: /^(?:\xff\xfe|[^\0]\0[^\0]\0)/s },
-  { label: 'utf-16be', marks: /^(?:\xfe\xff|\0[^\0]\0[^\0])/s },
-];

@@ -1,5 +1,6 @@
 // What a dump is, by its first bytes: names say little, and some programs compress what is compressed already.
 import { Readable } from 'node:stream';
+import { findByteOrderMark } from '../../support/decode-text.ts';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { decompressorFor, isOfCompression, readStart } from '../../support/program/decompress.ts';
 import { refuseGarbled } from './garbled-dump.ts';
@@ -44,11 +45,6 @@ const WITHOUT_POWERSHELL =
 
 const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
   [
-    /^(?:\xff\xfe|\xfe\xff)/,
-    'is UTF-16 text, as written by ">" in PowerShell, which corrupts all non-ASCII characters',
-    WITHOUT_POWERSHELL,
-  ],
-  [
     /^(?:age-encryption\.org|-----BEGIN (?:AGE|PGP)|[\x84\x85\x8c\xc1\xc3]..?[\x03\x04])/s,
     'is encrypted',
     'Decrypt the dump first. In a drill file, set `from.fetch` to a command that writes a decrypted copy, and `from.directory` to the directory of that copy.',
@@ -78,8 +74,6 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
 /** The message of a dump program that wrote its errors into the dump. After a warning, the dump follows. */
 const COMPLAINT =
   /^(?:pg_dump(?:all)?|mysqldump|mariadb-dump|sqlite3?|sh|bash): (?!.*\[Warning\]|warning: ).*/i;
-
-const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 
 /**
  * Recognises a dump and removes its compression, also where there are two. Nothing is read into memory.
@@ -121,6 +115,10 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
     throw throughTerminal(name);
   }
   if (kind) return { kind, head, stream: from(0) };
+  if (findByteOrderMark(head)?.encoding.startsWith('utf-16')) {
+    from(0).destroy();
+    throw inUtf16(name);
+  }
   const refused = REFUSED.find(([magic]) => magic.test(start));
   const complaint = COMPLAINT.exec(start)?.[0];
   if (!refused && complaint === undefined) return { kind: 'sql', ...openText(head, from, name) };
@@ -128,6 +126,16 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
   if (!refused) throw isMessage(name, complaint ?? '');
   throw finding(`${name}: ${refused[1]}`, { code: 'unknown-dump', hint: refused[2] });
 }
+
+/** Converting it would hide the damage: PowerShell has read the bytes in a code page that the file does not name. */
+const inUtf16 = (name: string): DrillError =>
+  finding(
+    `${name}: is UTF-16 text, as written by ">" in PowerShell, which corrupts all non-ASCII characters`,
+    {
+      code: 'unknown-dump',
+      hint: WITHOUT_POWERSHELL,
+    },
+  );
 
 export const isMessage = (name: string, message: string): DrillError =>
   finding(`${name}: contains an error message instead of a dump (${harmless(message) || '…'})`, {
@@ -137,7 +145,7 @@ export const isMessage = (name: string, message: string): DrillError =>
 
 /** Leaves out a byte order mark. Text with one, or with the line ends of Windows, fails at its end if PowerShell has garbled it. */
 function openText(start: Buffer, from: (skipped: number) => Readable, name: string): Omit<Dump, 'kind'> {
-  const skipped = start.toString('latin1').startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0;
+  const skipped = findByteOrderMark(start)?.bytes ?? 0;
   const head = start.subarray(skipped);
   const text = from(skipped);
   if (skipped === 0 && !head.includes('\r\n')) return { head, stream: text };

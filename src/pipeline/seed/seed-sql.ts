@@ -1,7 +1,7 @@
 // Streams a file of SQL statements to the database's own client. Unlike a dump, it needs no header and no end marker.
 import { createReadStream, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { openPlain } from '../../databases/common/dump-format.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { completedOutput } from '../../lab/engine/process.ts';
@@ -9,6 +9,7 @@ import { usage } from '../../support/errors.ts';
 import type { ServiceFacts } from '../../project/compose/facts.ts';
 import type { Session } from '../deploy/session.ts';
 import { databaseTarget, sqlOf } from '../verify/baseline/stack/stack-database.ts';
+import { streamAsUtf8 } from '../../support/decode-text.ts';
 
 /** @throws DrillError `usage` for a directory, or a service without such a server */
 export function planSql(
@@ -37,17 +38,8 @@ export function planSql(
   };
 }
 
-const BYTE_ORDER_MARKS = { 'utf-8': 'efbbbf', 'utf-16le': 'fffe', 'utf-16be': 'feff' };
-
 /** Decompresses the file, and converts what Windows editors save to plain UTF-8. Other bytes pass unchanged: dumps contain binary values. */
 export async function openSql(file: string): Promise<Readable> {
-  const { head, stream } = await openPlain(createReadStream(file), basename(file));
-  const start = head.toString('hex', 0, 3);
-  const [encoding] = Object.entries(BYTE_ORDER_MARKS).find(([, mark]) => start.startsWith(mark)) ?? [];
-  return encoding === undefined ? stream : Readable.from(toUtf8(stream, encoding));
-}
-
-async function* toUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
-  const decoder = new TextDecoder(encoding);
-  for await (const chunk of chunks) yield Buffer.from(decoder.decode(chunk, { stream: true }));
+  const name = basename(file);
+  return streamAsUtf8((await openPlain(createReadStream(file), name)).stream, name);
 }

@@ -9,6 +9,7 @@ import { fieldsOf, isFields, textOf, textsOf } from './raw.ts';
 import { checkReferences, checkSyntax, checkVersions } from './problems.ts';
 import { describeServices, mergeServices, readService, type Service } from './service.ts';
 import { checkSwarmChanges } from './swarm-changes.ts';
+import { decodeLoosely } from '../../support/decode-text.ts';
 
 /** Returns a placeholder of `init` for each variable without a value. */
 export const placeholdersOf = (variables: readonly Variable[]): Readonly<Record<string, string>> =>
@@ -153,7 +154,8 @@ const LONGEST_SECRET = 1024;
 function knowSecretIn(file: string): void {
   try {
     const stats = statSync(file);
-    if (stats.isFile() && stats.size <= LONGEST_SECRET) knowSecrets([readFileSync(file, 'utf8').trim()]);
+    if (stats.isFile() && stats.size <= LONGEST_SECRET)
+      knowSecrets([decodeLoosely(readFileSync(file)).trim()]);
   } catch {
     // The deployment says that it can't be read.
   }

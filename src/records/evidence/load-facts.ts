@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { projectFile } from '../../support/project.ts';
-import { decodeText, readBytes } from '../../support/read-text.ts';
+import { decodeText } from '../../support/decode-text.ts';
+import { readBytes } from '../../support/read-text.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { parseYaml } from '../../support/yaml.ts';
 import { EvidenceFacts, resolveKeys } from './format/facts.ts';

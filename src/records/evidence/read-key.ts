@@ -1,7 +1,7 @@
 // Where a private key comes from: a file, a file descriptor or a variable. Never an argument, which every user can read.
 import { closeSync, readFileSync, statSync } from 'node:fs';
 import { usage } from '../../support/errors.ts';
-import { decodeText } from '../../support/read-text.ts';
+import { decodeText } from '../../support/decode-text.ts';
 import { systemReason } from '../../support/system-error.ts';
 import { parseSigningKey, type SigningKey } from './format/keys.ts';
 import { findKeyFile } from './key-place.ts';

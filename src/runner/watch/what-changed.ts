@@ -8,6 +8,7 @@ import type { Drill } from '../../drill/plan.ts';
 import { type Part, PARTS } from '../../drill/parts.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { readYaml } from '../../support/yaml.ts';
+import { decodeLoosely } from '../../support/decode-text.ts';
 
 /** For each part, a text that changes whenever its behaviour may change. */
 export type Sources = Readonly<Record<Part, string>>;
@@ -39,7 +40,7 @@ export const firstChanged = (before: Sources, now: Sources): Part | undefined =>
 export async function readSources({ file, plan }: Drill, files: readonly string[]): Promise<Sources> {
   const texts = new Map(
     await Promise.all(
-      files.filter(existsSync).map(async (one) => [one, await readFile(one, 'utf8')] as const),
+      files.filter(existsSync).map(async (one) => [one, decodeLoosely(await readFile(one))] as const),
     ),
   );
   const own = texts.get(file) ?? '';

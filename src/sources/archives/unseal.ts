@@ -5,7 +5,7 @@ import { DrillError, finding, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { filter, runProgram, streamProgram } from '../../support/program/command.ts';
 import { decompressorFor, readStart } from '../../support/program/decompress.ts';
-import { decodeText } from '../../support/read-text.ts';
+import { decodeText } from '../../support/decode-text.ts';
 import { isZip, tarOfZip } from './zip.ts';
 import type { Keys } from '../store.ts';
 import { loadAge } from '../../support/libraries.cjs';

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { RestoreCommand } from '../store.ts';
 import { type Tool, variablesOf } from '../tool.ts';
+import { decodeLoosely } from '../../support/decode-text.ts';
 
 /**
  * @param repository a folder of this machine
@@ -16,7 +17,7 @@ export async function restoreCommand(
 ): Promise<RestoreCommand | undefined> {
   const { RESTIC_PASSWORD_COMMAND, RESTIC_PASSWORD_FILE: file, RESTIC_PASSWORD = '' } = variablesOf(tool);
   if (RESTIC_PASSWORD_COMMAND) return undefined;
-  const password = file ? (await readFile(resolve(tool.cwd, file), 'utf8')).trim() : RESTIC_PASSWORD;
+  const password = file ? decodeLoosely(await readFile(resolve(tool.cwd, file))).trim() : RESTIC_PASSWORD;
   return {
     argv: ['restic', '--repo=/store', '--no-lock', '--no-cache', '--quiet', 'restore', '--target=.', ...args],
     store: repository,

@@ -5,6 +5,7 @@ import { usage } from '../../support/errors.ts';
 import type { Locked } from '../autolock/key-file.ts';
 import { checkIdentity, checkRecipient, type OpeningKey, type SealingKey } from './seal.ts';
 import { systemReason } from '../../support/system-error.ts';
+import { decodeText } from '../../support/decode-text.ts';
 
 interface PassphraseOptions {
   readonly passphraseFile?: string;
@@ -54,10 +55,11 @@ export async function readOpeningKey({ identityFile, ...words }: OpeningOptions)
 /** The unlock key of an autolocked swarm. @throws DrillError of usage */
 export function readUnlockKey(path: string, locked: Locked): string {
   // `docker swarm unlock-key` without -q prints text around it.
-  const key = /\bSWMKEY-1-[A-Za-z0-9+/]{43}/.exec(readText(path, '--unlock-key-file'))?.[0];
+  const where = '--unlock-key-file';
+  const key = /\bSWMKEY-1-[A-Za-z0-9+/]{43}/.exec(decodeText(readSecret(path, where), where))?.[0];
   if (key === undefined)
     throw usage(
-      `--unlock-key-file: ${path} contains no valid unlock key (an unlock key begins with SWMKEY-1-)`,
+      `${where}: ${path} contains no valid unlock key (an unlock key begins with SWMKEY-1-)`,
       locked === 'swarm'
         ? 'Run `docker swarm unlock-key -q` on this manager, and write its output to that file.'
         : 'Put the unlock key that the swarm had at the time of the backup into that file.',
@@ -84,7 +86,10 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
       `${where} is a terminal, and this command does not prompt`,
       'Redirect that file descriptor from a pipe or a file, or use --passphrase-file.',
     );
-  const passphrase = readText(source, where).replace(/\r?\n$/, '');
+  // A byte order mark stays a part of it: existing backups were encrypted that way.
+  const passphrase = readSecret(source, where)
+    .toString()
+    .replace(/\r?\n$/, '');
   if (passphrase === '')
     throw usage(
       `${where}: the passphrase is empty`,
@@ -100,7 +105,7 @@ const HOW_TO_FILL = {
 };
 
 function readLines(path: string, where: keyof typeof HOW_TO_FILL): { word: string; where: string }[] {
-  const words = readText(path, where)
+  const words = decodeText(readSecret(path, where), where)
     .split('\n')
     .map((line, index) => ({ word: line.trim(), where: `${where}, line ${index + 1}` }))
     .filter(({ word }) => word !== '' && !word.startsWith('#'));
@@ -109,9 +114,9 @@ function readLines(path: string, where: keyof typeof HOW_TO_FILL): { word: strin
 }
 
 /** The error does not repeat the path: people pass the key itself by mistake. */
-function readText(source: string | number, where: string): string {
+function readSecret(source: string | number, where: string): Buffer {
   try {
-    return readFileSync(source, 'utf8');
+    return readFileSync(source);
   } catch (cause) {
     throw usage(
       `${where} can't be read: ${systemReason(cause)}`,

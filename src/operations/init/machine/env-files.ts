@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { readFiles } from '../../../sources/read-files.ts';
 import { ENV_FILE_LIMIT, parseEnvFile, type Variables } from '../../../support/env-file/env-file.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import type { FoundProject, Machine } from './find-projects.ts';
 import { envFilesOfPlatform } from './platforms.ts';
 

@@ -7,6 +7,7 @@ import { readVariablesFile } from '../../../project/compose/variables-file.ts';
 import { secretsIn } from '../../../support/redaction/passwords.ts';
 import type { Job } from './job.ts';
 import { note, type Row, stop } from './row.ts';
+import { decodeLoosely } from '../../../support/decode-text.ts';
 
 /** The subject of the row that names the variables. */
 export const DRILL_VARIABLES = 'variables from the drill';
@@ -74,7 +75,7 @@ async function findUsed({ env }: Job, stack: StackFacts): Promise<string[]> {
 }
 
 const contentsOf = (stack: StackFacts, file: string): Promise<string> =>
-  readFile(hereOf(stack, file), 'utf8').catch(() => '');
+  readFile(hereOf(stack, file)).then(decodeLoosely, () => '');
 
 interface Compared {
   readonly rows: readonly Row[];

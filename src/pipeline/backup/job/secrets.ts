@@ -6,6 +6,7 @@ import { isSecret, secretsIn } from '../../../support/redaction/passwords.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { HostFile } from '../../deploy/host-files.ts';
 import { ENV_FILE, registerEnvFiles, registerIgnoredSettings } from './env-values.ts';
+import { decodeLoosely } from '../../../support/decode-text.ts';
 
 /** In bytes. */
 const LARGEST = 65_536;
@@ -28,7 +29,7 @@ const inSecret = (text: string): string[] => [
 /** Whoever needs a missing file reports it. */
 const readSmall = (file: string): Promise<string> =>
   stat(file)
-    .then(async ({ size }) => (size > LARGEST ? '' : readFile(file, 'utf8')))
+    .then(async ({ size }) => (size > LARGEST ? '' : decodeLoosely(await readFile(file))))
     .catch(() => '');
 
 export async function registerSecrets(files: readonly HostFile[], values: readonly Buffer[]): Promise<void> {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { readFiles } from '../../../sources/read-files.ts';
 import { parseLiterally } from '../../../support/env-file/plain-dialects.ts';
 import { reasonOf } from '../../../support/errors.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
 import { writtenReferences } from '../backed-up/references.ts';
 import { OVERRIDES, USUAL } from '../../../project/compose/project/project-files.ts';

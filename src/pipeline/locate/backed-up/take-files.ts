@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import type { StoredItem } from '../../../sources/store.ts';
 import { usage } from '../../../support/errors.ts';
 import { once } from '../../../support/once.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { readYaml, replaceTexts, requirePlainYaml } from '../../../support/yaml.ts';
 import type { BackedUpFile } from '../../../project/compose/facts.ts';
 import { lookUpInDotenv, readDotenv } from '../../../project/compose/project/dotenv.ts';

@@ -5,6 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import { pathInShell } from '../../../support/program/shell.ts';
 import { findRepository, readClone, readCommitted } from '../../../project/mounts/clone.ts';
 import type { NeededFile } from './needed-files.ts';
+import { decodeLoosely } from '../../../support/decode-text.ts';
 
 /** Returns the file as the last commit has it. Of a link, what it leads to counts. @throws DrillError if git can't be asked */
 export async function readFromGit({ path, content }: NeededFile): Promise<Buffer | undefined> {
@@ -31,7 +32,7 @@ export async function findCiSecret({ path }: NeededFile, base: string): Promise<
       'm',
     );
     for (const job of JOBS.flatMap((pattern) => globSync(pattern, { cwd }))) {
-      const [, secret] = writes.exec(await readFile(join(cwd, job), 'utf8').catch(() => '')) ?? [];
+      const [, secret] = writes.exec(await readFile(join(cwd, job)).then(decodeLoosely, () => '')) ?? [];
       if (secret !== undefined) return secret;
     }
   }

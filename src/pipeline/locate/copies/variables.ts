@@ -1,19 +1,18 @@
 // What a file of variables or settings has, by names alone: no value leaves this file.
 import { parseEnvFile } from '../../../support/env-file/env-file.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeLoosely } from '../../../support/decode-text.ts';
 import { secretsIn } from '../../../support/redaction/passwords.ts';
 
 /** Expands nothing: the file may come from a backup. */
 const variablesIn = (content: Buffer): Map<string, string> =>
   new Map(Object.entries(parseEnvFile(textOf(content), '', { dialect: 'literal' })));
 
-function textOf(content: Buffer): string {
-  try {
-    return decodeText(content, '');
-  } catch {
-    return content.toString('latin1');
-  }
-}
+/** The file need not be valid text. */
+const textOf = (content: Buffer): string => decodeLoosely(content).replaceAll(/\r\n?/g, '\n');
+
+/** Invalid bytes all decode alike, so text with them counts as equal only in files with equal bytes. */
+const mayDiffer = (text: string, content: Buffer, copy: Buffer): boolean =>
+  text.includes('\ufffd') && !content.equals(copy);
 
 const OPENS_A_BACKUP = /^(?:RESTIC_|BORG_|(?:GPG|AGE)_PASSPHRASE)/;
 /** A switch, a small number, or another variable. */
@@ -47,11 +46,15 @@ export function differingVariables(content: Buffer, copy: Buffer): string[] {
   const [here, there] = [variablesIn(content), variablesIn(copy)];
   const names = [...new Set([...here.keys(), ...there.keys()])];
   // The last line of a key in base64 reads like a variable without a value.
+  const valueIn = (variables: Map<string, string>, name: string): string =>
+    (variables.get(name) ?? '').replace(/^=$/, '');
   return names.filter(
-    (name) => (here.get(name) ?? '').replace(/^=$/, '') !== (there.get(name) ?? '').replace(/^=$/, ''),
+    (name) => valueIn(here, name) !== valueIn(there, name) || mayDiffer(valueIn(here, name), content, copy),
   );
 }
 
 /** Line ends and the encoding make no difference. */
-export const isSameText = (content: Buffer, copy: Buffer): boolean =>
-  textOf(content).trimEnd() === textOf(copy).trimEnd();
+export function isSameText(content: Buffer, copy: Buffer): boolean {
+  const text = textOf(content).trimEnd();
+  return text === textOf(copy).trimEnd() && !mayDiffer(text, content, copy);
+}

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { readFile, realpath } from 'node:fs/promises';
 import { resolvePath } from '../../../sources/tool.ts';
 import { usage } from '../../../support/errors.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { systemReason } from '../../../support/system-error.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
@@ -32,14 +32,13 @@ export interface PlannedRunbook extends Runbook {
 /** @param base directory of the drill file @throws DrillError `usage` for a file that can't be read, and for a page without commands */
 export async function planRunbook(fields: RunbookFields, base: string): Promise<PlannedRunbook> {
   const file = resolvePath(base, fields.run);
-  // As it is, with a mistake that an editor may have made: bash takes no line ends of Windows.
   const bytes = await readFile(file).catch((error: unknown) => {
     throw usage(`runbook.run: ${fields.run}: ${systemReason(error)}`, 'Correct the path.');
   });
   const name = posix.basename(file);
   const isPage = isNamedAsPage(name);
-  // Windows may have saved a page as UTF-16.
-  const text = isPage && bytes.includes(0) ? decodeText(bytes, fields.run) : bytes.toString();
+  // A script stays as it is, with a mistake that an editor may have made: bash takes no line ends of Windows.
+  const text = isPage ? decodeText(bytes, fields.run) : bytes.toString();
   const runbook = readRunbook(name, text, fields);
   const path = isPage ? `/root/${name}.sh` : ((await findPlaced(file, fields, base)) ?? `/root/${name}`);
   const start = await findFolder(file, runbook, fields, base);

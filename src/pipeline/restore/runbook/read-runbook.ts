@@ -78,7 +78,7 @@ export function readRunbook(name: string, text: string, { section, values = {} }
       digest,
     };
   // Copied from a page, commands have no carriage returns.
-  const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
+  const lines = text.split(/\r?\n/);
   const { runnable: all, unclear } = sortBlocks(name, lines);
   const sections = [section ?? []].flat();
   for (const one of sections) requireSection(name, one, all);

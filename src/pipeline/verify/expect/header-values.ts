@@ -1,7 +1,7 @@
 // Reads the values of the headers with which an `http` expectation signs in. They go into its request, and nowhere else.
 import { shown } from '../../../drill/shown-text.ts';
 import { usage } from '../../../support/errors.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
 import { readValue } from '../../deploy/externals.ts';
 import type { Expectation } from '../../../project/drill-file/definition.ts';

@@ -7,7 +7,7 @@ import { besideDrill } from '../../../support/beside-drill.ts';
 import { parseFile } from '../../../support/parse-file.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { DEFAULT_REPORTS, programFrom } from '../../../support/project.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 
 const File = z.object({ accepted: z.literal(1), changes: z.array(Accepted) });

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { findCheckoutPath, withSlashAtTop } from '../../../formats/counts-lines.ts';
 import { type AmountKind, type Counted, isChunk } from '../../../model/contents.ts';
 import { usage } from '../../../support/errors.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 
 /** What the file is called: the name of the dump, with this at its end. */
 export const COUNTS = '.counts';

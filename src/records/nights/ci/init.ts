@@ -4,7 +4,7 @@ import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import mustache from 'mustache';
 import { usage } from '../../../support/errors.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { asReachedHere, isStartedByPath, PACKAGE, programFrom } from '../../../support/project.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { writeAtomically } from '../../../support/write-file.ts';

@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { usage } from '../../../support/errors.ts';
-import { decodeText, readBytes, readText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
+import { readBytes, readText } from '../../../support/read-text.ts';
 import { parseYaml, salvageYaml } from '../../../support/yaml.ts';
 import { NotifyFile, NotifyTarget } from './config.ts';
 import type { Recipients } from './notify.ts';

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { DrillError } from '../../../support/errors.ts';
-import { decodeText } from '../../../support/read-text.ts';
+import { decodeText } from '../../../support/decode-text.ts';
 import { systemReason } from '../../../support/system-error.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
 

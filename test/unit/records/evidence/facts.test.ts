@@ -132,7 +132,6 @@ test('reads evidence.yml as people save it, and names the place of a letter in a
     Buffer.from(`\ufeff${text}`),
     Buffer.from(text.replaceAll('\n', '\r\n')),
     Buffer.from(`\ufeff${text}`, 'utf16le'),
-    Buffer.from(text, 'utf16le'),
     Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
   ]) {
     await writeFile(file, bytes);

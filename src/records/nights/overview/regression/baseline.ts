@@ -5,7 +5,7 @@ import type { Report } from '../../../../pipeline/report/schema.ts';
 import { roundToThousandths, utcNow } from '../../../../support/clock.ts';
 import { usage } from '../../../../support/errors.ts';
 import { parseLoosely } from '../../../../support/parse-loosely.ts';
-import { decodeText } from '../../../../support/read-text.ts';
+import { decodeText } from '../../../../support/decode-text.ts';
 import { systemReason } from '../../../../support/system-error.ts';
 import { writeAtomically } from '../../../../support/write-file.ts';
 import { type Occurrence, readReport } from '../../../history/past-run.ts';
