@@ -8,8 +8,7 @@ const MANIFEST = 'pipeline/verify/production/manifest';
 const FORMATS = 'pipeline/verify/application/formats';
 const REPORT = 'pipeline/report';
 const EVIDENCE_FORMAT = 'records/evidence/format';
-const STORED_JOURNALS = 'formats/journal';
-const STORED_RUNS = 'formats/runs';
+const OLDER_RUNS = 'records/older-runs';
 
 /** What knows neither compose files nor drill files. */
 const TOOLS = [...BASICS, 'lab/containers', 'lab/vault', 'databases', 'sources', 'swarm-backup', 'drill'];
@@ -41,8 +40,8 @@ const STEPS = [
 const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST, FORMATS];
 const BELOW_KINDS = [...BELOW_STEPS, ...STEPS];
 const KINDS = ['stored-backup', 'backup-job', 'scenario'].map((kind) => `drill-kinds/${kind}`);
-const BELOW_REPORT = ['support', 'model', 'drill', STORED_JOURNALS];
-const BELOW_RECORDS = [...BELOW_REPORT, REPORT, STORED_RUNS];
+const BELOW_REPORT = ['support', 'model', 'drill'];
+const BELOW_RECORDS = [...BELOW_REPORT, REPORT, OLDER_RUNS];
 
 /**
  * What a layer may import in addition to itself. `types` may be imported as types only.
@@ -77,9 +76,8 @@ const LIBRARY = {
   [TRENDS]: { may: ['support', 'model'] },
   [MANIFEST]: { may: ['support', 'model'] },
   [FORMATS]: { may: [...BASICS, 'lab/containers'] },
-  [STORED_JOURNALS]: { may: ['support', 'model', 'drill'], types: [REPORT] },
   [REPORT]: { may: BELOW_REPORT },
-  [STORED_RUNS]: { may: [...BELOW_REPORT, REPORT], types: [EVIDENCE_FORMAT] },
+  [OLDER_RUNS]: { may: [...BELOW_REPORT, REPORT], types: [EVIDENCE_FORMAT] },
   ...inOrder(STEPS, BELOW_STEPS),
 
   // No kind of drill imports another. What two of them share belongs in `pipeline/`.
@@ -105,7 +103,9 @@ const LIBRARY = {
     ],
   },
   // `clean --published` rewrites stored runs, and only the command line calls it.
-  'formats/published': { may: [...BELOW_RECORDS, EVIDENCE_FORMAT, 'records/history', 'records/evidence'] },
+  'operations/clean-published': {
+    may: [...BELOW_RECORDS, EVIDENCE_FORMAT, 'records/history', 'records/evidence'],
+  },
   vitest: { may: BELOW_RECORDS },
 
   'operations/manifest': { may: [...BASICS, 'lab/containers', 'databases', 'sources', MANIFEST] },
@@ -125,10 +125,10 @@ const LIBRARY = {
   'operations/plan': { may: [...BELOW_KINDS, ...KINDS, REPORT, 'records/history', 'records/nights'] },
   'drill-kinds/real-restore.ts': { may: [...BELOW_KINDS, 'drill-kinds/stored-backup'] },
 };
-/** It knows what earlier releases stored. Every layer but those that it imports may open files through it. */
-const STORED = 'formats';
+/** They know what earlier releases stored. Each may import those before it, and every layer above them may import all. */
+const STORED = ['formats', 'formats/journal', 'formats/runs'];
 const BELOW_STORED = ['support', 'model'];
-const ALL = [...Object.keys(LIBRARY), STORED];
+const ALL = [...Object.keys(LIBRARY), ...STORED];
 /** The files of the public API, directly in `src/`. */
 const API = '.';
 
@@ -137,11 +137,16 @@ const LAYERS = {
   ...Object.fromEntries(
     Object.entries(LIBRARY).map(([name, layer]) => [
       name,
-      BELOW_STORED.includes(name) ? layer : { ...layer, may: [...layer.may, STORED] },
+      BELOW_STORED.includes(name) ? layer : { ...layer, may: [...layer.may, ...STORED] },
     ]),
   ),
-  // It returns today's types, wherever they are defined.
-  [STORED]: { may: BELOW_STORED, types: ALL },
+  // They return today's types, wherever those are defined, and import nothing else from above.
+  ...Object.fromEntries(
+    Object.entries(inOrder(STORED, BELOW_STORED)).map(([name, layer]) => [
+      name,
+      { ...layer, types: Object.keys(LIBRARY) },
+    ]),
+  ),
   [API]: { may: ALL },
   terminal: { may: ALL },
   runner: { may: [...ALL, API, 'terminal'] },

@@ -154,9 +154,6 @@ export const FailureFact = z.object({
   hint: z.string().optional(),
 });
 
-/** Of every journal that this program writes. src/formats/journal/README.md says which changes need a new version. */
-export const JOURNAL_VERSION = 4;
-
 /** `t` is seconds since the drill began, on the monotonic clock. */
 export type JournalEvent = { readonly t: number } & (
   | {

@@ -23,10 +23,11 @@ import {
 } from './writes/acknowledged-writes.ts';
 import { separate, type Separated } from './backups.ts';
 import { coverageOf } from './coverage.ts';
-import { JOURNAL_VERSION, type Phase, recordObjectives } from './events.ts';
+import { type Phase, recordObjectives } from './events.ts';
+import { JOURNAL_VERSION } from '../formats/journal/versions.ts';
 import { engineVersionsOf } from './conditions.ts';
 import type { Plan, Restored, Seeded } from './plan.ts';
-import { readRecordedText } from './shown-text.ts';
+import { readRecordedText } from './recorded-text.ts';
 import { readChecks } from './read-checks.ts';
 import { effectiveRto } from './rto.ts';
 import { runCheck, observeOwn } from './run-check.ts';

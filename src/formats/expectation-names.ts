@@ -1,14 +1,24 @@
 // Recognises an expectation by the name that an earlier release stored in a ledger or a proof. Those releases spelled its values out, or
 // had digests of four digits, or left out more of an address.
 import { sha256 } from '../support/sha256.ts';
+import { HASHED_VALUE, KEY_ID } from '../support/redaction/shown-text.ts';
 
 const LONG_DIGEST = /…[\da-f]{16}(?:~[\da-f]{6})?/;
 const ANY_DIGEST = new RegExp(String.raw`${LONG_DIGEST.source}|…[\da-f]{4}`, 'g');
 /** A value as the first release repeated it. No name of today has one that starts like this. */
 const SPELLED_OUT = String.raw`(?:['?]|(?<=with )"|(?<=equal to )[^\d-])[^]*`;
 
+/** Whether two checks ask the same. If their digests have different keys, only what their names show can be compared. */
+export function isShownAs(today: string, earlier: string): boolean {
+  const [key] = KEY_ID.exec(today) ?? [];
+  if (key === undefined) return today === earlier || isOlderNameOfPlain(today, earlier);
+  if (key === KEY_ID.exec(earlier)?.[0]) return today === earlier;
+  const bare = (name: string): string => name.replaceAll(HASHED_VALUE, '…');
+  return bare(today) === bare(earlier) || isOlderNameOfKeyed(today, earlier);
+}
+
 /** Whether `earlier` names the same expectation as `today`, whose digests have a key. Only the visible text can be compared. */
-export function isOlderNameOfKeyed(today: string, earlier: string): boolean {
+function isOlderNameOfKeyed(today: string, earlier: string): boolean {
   if (!earlier.includes('…'))
     return new RegExp(
       `^${today
@@ -24,7 +34,7 @@ export function isOlderNameOfKeyed(today: string, earlier: string): boolean {
 }
 
 /** Whether `earlier` names the same expectation as `today`, whose digests are plain and can therefore be checked. */
-export function isOlderNameOfPlain(today: string, earlier: string): boolean {
+function isOlderNameOfPlain(today: string, earlier: string): boolean {
   const name = today.replaceAll(/(?<=…[\da-f]{4})[\da-f]{12}/g, '');
   if (earlier === today || earlier === name) return true;
   const [, digits = '', rest = ''] = /^[^…]*…([\da-f]{4})( (?:answers|accepts) .*)$/s.exec(earlier) ?? [];

@@ -1,5 +1,5 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
-import { HASHED_VALUE } from '../drill/shown-text.ts';
+import { HASHED_VALUE } from '../support/redaction/shown-text.ts';
 import { detailOf } from '../model/check-messages.ts';
 import { adviceOf } from '../model/finding.ts';
 import { type CheckResult, labelCheck, summariseDifferences } from '../model/check.ts';

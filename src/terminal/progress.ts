@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { JournalEvent } from '../drill/events.ts';
-import { parseJournal } from '../drill/journal-reader.ts';
+import { parseJournal } from '../formats/journal/reader.ts';
 import { JOURNAL_FILE } from '../pipeline/report/write.ts';
 import type { LastTimes } from './last-times.ts';
 import { LineView } from './line-view.ts';

@@ -1,5 +1,5 @@
 // Reports have a digest in place of a value from the drill file. The terminal prints a word, because a digest would read like an error.
-import { HASHED_VALUE } from '../drill/shown-text.ts';
+import { HASHED_VALUE } from '../support/redaction/shown-text.ts';
 
 export const REDACTED = '<redacted>';
 

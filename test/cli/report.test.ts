@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { JOURNAL_VERSION } from '../../src/drill/events.ts';
+import { JOURNAL_VERSION } from '../../src/formats/journal/versions.ts';
 import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { asText, notRecoveredSample, recoveredSample } from '../support/report/samples.ts';
 import { HttpServer } from '../support/http-server.ts';

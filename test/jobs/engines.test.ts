@@ -5,7 +5,7 @@ import { workloadImages } from '../../fixtures/images/recipes.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import type { Lab } from '../../src/lab/lab.ts';
 import { openLab } from '../../src/lab/open.ts';
-import { parseJournal, selectEvents } from '../../src/drill/journal-reader.ts';
+import { parseJournal, selectEvents } from '../../src/formats/journal/reader.ts';
 import { childrenOf, firstProcess } from '../support/processes.ts';
 import { DrillRun } from '../support/drill-run.ts';
 import { SshServer } from '../support/ssh-server.ts';

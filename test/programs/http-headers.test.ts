@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { recordedText } from '../../src/drill/shown-text.ts';
+import { recordedText } from '../../src/support/redaction/shown-text.ts';
 import type { ToolOptions } from '../../src/lab/tool-container.ts';
 import type { Session } from '../../src/pipeline/deploy/session.ts';
 import { BackupDrill, TEXT_FIELDS } from '../../src/project/drill-file/definition.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseJournal, selectEvents } from '../../src/drill/journal-reader.ts';
+import { parseJournal, selectEvents } from '../../src/formats/journal/reader.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { MAIN, ROOT } from './program.ts';
 

@@ -1,8 +1,8 @@
-// swarm-drill clean --published: lists the passwords and rows that formats/published/ finds in reports, and has it remove them.
+// swarm-drill clean --published: lists the passwords and rows that operations/clean-published/ finds in reports, and has it remove them.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPublished, placesIn, type PublishedRun } from '../../formats/published/find.ts';
-import { rewriteRuns } from '../../formats/published/rewrite.ts';
+import { findPublished, placesIn, type PublishedRun } from '../../operations/clean-published/find.ts';
+import { rewriteRuns } from '../../operations/clean-published/rewrite.ts';
 import { readHistory } from '../../records/history/history.ts';
 import { updateHistory } from '../../records/nights/overview/update.ts';
 import { count } from '../../support/count.ts';

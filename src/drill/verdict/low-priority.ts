@@ -4,7 +4,7 @@ import type { CheckResult } from '../../model/check.ts';
 import { causesOf, DrillError, labFailure, reasonOf } from '../../support/errors.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 import { currentRun } from '../current-run.ts';
-import { selectEvents } from '../journal-reader.ts';
+import { selectEvents } from '../../formats/journal/reader.ts';
 import { DEFAULT_LIMIT } from '../rto.ts';
 import { AT_LOW_PRIORITY, MEASURE_ELSEWHERE } from './verdict.ts';
 

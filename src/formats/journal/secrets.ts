@@ -1,8 +1,8 @@
 // Finds what a journal of an older release shows of passwords and rows, and writes it as today's program would have.
 import type { JournalEvent } from '../../drill/events.ts';
-import { digestOfFile, recordedText, shown, withPlainDigests } from '../../drill/shown-text.ts';
+import { digestOfFile, recordedText, shown, withPlainDigests } from '../../support/redaction/shown-text.ts';
 import type { CheckResult } from '../../model/check.ts';
-import { type EventOf, parseJournal, selectEvents } from '../../drill/journal-reader.ts';
+import { type EventOf, parseJournal, selectEvents } from './reader.ts';
 import { parseLoosely } from '../../support/parse-loosely.ts';
 import { harmless } from '../../support/redaction/sentence.ts';
 import { shownScript } from '../../support/redaction/shell.ts';

@@ -1,7 +1,10 @@
 // The versions of the journal that this program reads.
-import { JOURNAL_VERSION, type JournalEvent } from '../../drill/events.ts';
-import { selectEvents } from '../../drill/journal-reader.ts';
+import type { JournalEvent } from '../../drill/events.ts';
+import { selectEvents } from './reader.ts';
 import { usage } from '../../support/errors.ts';
+
+/** Of every journal that this program writes. README.md says which changes need a new version. */
+export const JOURNAL_VERSION = 4;
 
 const READABLE: readonly number[] = [3, JOURNAL_VERSION];
 

@@ -1,6 +1,6 @@
 // The settings that limit what a drill can detect, for the recorded plan. They are the same in every checkout.
 import type { Conditions } from '../../drill/conditions.ts';
-import { shown } from '../../drill/shown-text.ts';
+import { shown } from '../../support/redaction/shown-text.ts';
 import { digestKeyId, keyedDigest } from '../../support/keyed-digest.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
 import { sha256 } from '../../support/sha256.ts';

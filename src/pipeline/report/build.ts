@@ -4,7 +4,7 @@ import type { JournalEvent } from '../../drill/events.ts';
 import { judge } from '../../drill/verdict/verdict.ts';
 import type { Fact } from '../../model/fact.ts';
 import { measureAvailability } from './measure/availability.ts';
-import { selectEvents, selectFacts } from '../../drill/journal-reader.ts';
+import { selectEvents, selectFacts } from '../../formats/journal/reader.ts';
 import { findMarks, measureActuals, measurePauses } from './measure/actuals.ts';
 import { nameCauses } from './measure/name-causes.ts';
 import type { Report, Step } from './schema.ts';

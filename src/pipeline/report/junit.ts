@@ -1,7 +1,7 @@
 // Renders junit.xml of a run, for CI servers: a suite per drill, a case per check, and one each for end, objectives and verdict.
 import { isSlowAtLowPriority, listObjectives } from '../../drill/verdict/verdict.ts';
 import { formatSeconds } from '../../support/clock.ts';
-import { HASHED_VALUE } from '../../drill/shown-text.ts';
+import { HASHED_VALUE } from '../../support/redaction/shown-text.ts';
 import { freeName } from '../../support/free-name.ts';
 import { statusOf } from './check-status.ts';
 import { renderXml } from './html.ts';

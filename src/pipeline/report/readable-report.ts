@@ -4,7 +4,7 @@ import type { JournalEvent } from '../../drill/events.ts';
 import { firstMistake } from '../../support/parse-file.ts';
 import { buildReport } from './build.ts';
 import { renderReport } from './html.ts';
-import { selectEvents } from '../../drill/journal-reader.ts';
+import { selectEvents } from '../../formats/journal/reader.ts';
 import { Report } from './schema.ts';
 
 type Around = Parameters<typeof buildReport>[1];

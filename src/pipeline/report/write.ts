@@ -10,7 +10,7 @@ import { readAccounting } from './accounting.ts';
 import { readEarlierResults } from './earlier-results.ts';
 import { FAILURE_PAGES } from './failures.ts';
 import { renderFailure, renderIndex, renderReport, type RunContext } from './html.ts';
-import { parseJournal } from '../../drill/journal-reader.ts';
+import { parseJournal } from '../../formats/journal/reader.ts';
 import { withoutSecrets } from '../../formats/journal/secrets.ts';
 import { upgradeReport, upgradeRun } from '../../formats/journal/upgrade.ts';
 import { requireReadableVersion } from '../../formats/journal/versions.ts';

@@ -7,7 +7,7 @@ import { parseLedger, readLedger } from '../history/ledger.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { parseFile } from '../../support/parse-file.ts';
 import { upgradeRun } from '../../formats/journal/upgrade.ts';
-import { filterRun } from '../../formats/runs/secrets.ts';
+import { filterRun } from '../older-runs/secrets.ts';
 import { BUNDLE_FILE, PLAN_FILE, STATEMENT_FILE } from './format/files.ts';
 import { isEnd } from './format/ledger.ts';
 import { digestsOf, readRun, requireReadable } from './format/run.ts';

@@ -11,7 +11,7 @@ import { dateRules } from './rule-start.ts';
 import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../../pipeline/report/unreported.ts';
 import { isVisible, ownerIsAlive } from '../../support/owner.ts';
-import { loadShownReasons } from '../../formats/runs/ledger-reasons.ts';
+import { loadShownReasons } from '../older-runs/ledger-reasons.ts';
 import { type PastResult, type PastRun, type RunState, runWithoutEnd } from './past-run.ts';
 
 export type History = Awaited<ReturnType<typeof readHistory>>;

@@ -16,7 +16,7 @@ export async function readOlderRuns(reports: string, known: ReadonlySet<string>)
     .map(({ name }) => parseRun(join(reports, name, 'run.json'), name) ?? describeUnended(name));
   if (runs.every(({ verdict }) => verdict === null || verdict === 'recovered')) return runs;
   // No ledger says that their reasons are free of secrets.
-  const { shownReason } = await import('../../formats/runs/secrets.ts');
+  const { shownReason } = await import('../older-runs/secrets.ts');
   return runs.map((run) => ({
     ...run,
     drills: run.drills.map((one) => ({ ...one, reason: shownReason(join(reports, run.directory), one) })),

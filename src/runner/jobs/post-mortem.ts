@@ -9,7 +9,7 @@ import { connect } from '../../lab/engine/connect.ts';
 import { DRILL_LABEL, RUN_LABEL } from '../../lab/labels.ts';
 import type { LabFacts } from '../../lab/lab.ts';
 import { findLabelled, removeLabelled } from '../../lab/sweep.ts';
-import { parseJournal, selectEvents } from '../../drill/journal-reader.ts';
+import { parseJournal, selectEvents } from '../../formats/journal/reader.ts';
 import { JOURNAL_FILE } from '../../pipeline/report/write.ts';
 import { countEach } from '../../support/count.ts';
 import { reasonOf } from '../../support/errors.ts';

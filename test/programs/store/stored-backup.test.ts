@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import type { RunSettings } from '../../../src/runner/jobs/settings.ts';
 import { findReady } from '../../../src/runner/ready.ts';
 import type { Drill } from '../../../src/drill/plan.ts';
-import { readRecordedText } from '../../../src/drill/shown-text.ts';
+import { readRecordedText } from '../../../src/drill/recorded-text.ts';
 import type { Volume } from '../../../src/lab/containers/volume.ts';
 import { askForBackup } from '../../../src/sources/asked.ts';
 import { checkStores } from '../../../src/drill-kinds/scenario/declared-stores.ts';

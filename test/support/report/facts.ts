@@ -2,7 +2,7 @@
 import type { ArtifactFact, Environment, NodePicture, ProofRow } from '../../../src/drill/events.ts';
 import type { CoverageRow } from '../../../src/drill/coverage.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
-import { JOURNAL_VERSION } from '../../../src/drill/events.ts';
+import { JOURNAL_VERSION } from '../../../src/formats/journal/versions.ts';
 import type { Recorder } from './recorder.ts';
 
 const digest = (seed: string): string =>

@@ -1,5 +1,6 @@
 // A sample journal of a drill that restored a stored backup.
-import { JOURNAL_VERSION, type JournalEvent } from '../../../src/drill/events.ts';
+import type { JournalEvent } from '../../../src/drill/events.ts';
+import { JOURNAL_VERSION } from '../../../src/formats/journal/versions.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
 import { Recorder } from './recorder.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
 import { Journal } from '../../../src/drill/journal.ts';
-import { parseJournal, selectEvents } from '../../../src/drill/journal-reader.ts';
+import { parseJournal, selectEvents } from '../../../src/formats/journal/reader.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { commandLine } from '../../../src/support/program/shell.ts';
 import { step, withTrace } from '../../../src/support/trace.ts';

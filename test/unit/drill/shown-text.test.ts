@@ -7,12 +7,12 @@ import { chooseDigestKey } from '../../../src/support/keyed-digest.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import {
   digestOfFile,
-  isShownAs,
   recordedText,
   shown,
   withoutTyped,
   withPlainDigests,
-} from '../../../src/drill/shown-text.ts';
+} from '../../../src/support/redaction/shown-text.ts';
+import { isShownAs } from '../../../src/formats/expectation-names.ts';
 import { usage } from '../../../src/support/errors.ts';
 
 test.for<[Parameters<typeof shown>[0], string]>([

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findLess, listFailed, listPassed } from '../../../src/records/evidence/format/as-strict.ts';
 import { identifyCheck, nameInLedger } from '../../../src/formats/released-words.ts';
-import { parseJournal, selectEvents } from '../../../src/drill/journal-reader.ts';
+import { parseJournal, selectEvents } from '../../../src/formats/journal/reader.ts';
 import { openReleasedProject } from '../../support/released.ts';
 
 const OLD = { name: 'db/wiki: has all that the backups before had', doesNotProve: 'x' };

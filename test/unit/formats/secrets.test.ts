@@ -4,7 +4,7 @@ import { readReports } from '../../../src/records/evidence/verify/reports.ts';
 import { readHistory } from '../../../src/records/history/history.ts';
 import { NOTHING_STARTED } from '../../../src/formats/released-words.ts';
 import { cleanJournal } from '../../../src/formats/journal/secrets.ts';
-import { shownReason } from '../../../src/formats/runs/secrets.ts';
+import { shownReason } from '../../../src/records/older-runs/secrets.ts';
 import { listLeftOut } from '../../../src/support/redaction/left-out.ts';
 import { forgetKnown, isKnownName, knowNames } from '../../../src/support/redaction/names.ts';
 import { drillResult, reportsWith, startOf } from '../../support/history/ledger.ts';

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { parseJournal } from '../../../src/drill/journal-reader.ts';
+import { parseJournal } from '../../../src/formats/journal/reader.ts';
 import { upgradeReport } from '../../../src/formats/journal/upgrade.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
 import { buildReport } from '../../../src/pipeline/report/build.ts';

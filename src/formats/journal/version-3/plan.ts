@@ -1,6 +1,6 @@
 // Releases up to 0.4.0 all wrote version 3, and marked their changes with flags in the plan.
 import type { JournalEvent } from '../../../drill/events.ts';
-import { type EventOf, selectEvents } from '../../../drill/journal-reader.ts';
+import { type EventOf, selectEvents } from '../reader.ts';
 
 interface Version3Plan extends EventOf<'plan'> {
   /** Set from commit 1b8b5ce4 on. A journal without it may have passwords and rows. */

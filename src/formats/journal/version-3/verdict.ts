@@ -1,6 +1,6 @@
 // Frozen: the verdict and its sentence, as releases up to 0.4.0 derived and signed them. `verify` derives both again.
 import type { JournalEvent } from '../../../drill/events.ts';
-import { type EventOf, selectEvents } from '../../../drill/journal-reader.ts';
+import { type EventOf, selectEvents } from '../reader.ts';
 import type { Report, Step } from '../../../pipeline/report/schema.ts';
 import { count } from '../../../support/count.ts';
 import { UNFINISHED } from '../../released-words.ts';

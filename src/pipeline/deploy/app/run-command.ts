@@ -1,7 +1,7 @@
 // Runs a drill's own command in a service, as a step of the report and a line of its runbook.
 import { execIn } from '../../../lab/containers/operator-command.ts';
 import { currentRun, hasStoredData } from '../../../drill/current-run.ts';
-import { readRecordedText } from '../../../drill/shown-text.ts';
+import { readRecordedText } from '../../../drill/recorded-text.ts';
 import { isOfLab } from '../../../drill/verdict/error-meaning.ts';
 import { execInContainer } from '../../../lab/engine/process.ts';
 import type { ExecOptions } from '../../../lab/engine/start-process.ts';

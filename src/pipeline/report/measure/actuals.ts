@@ -1,7 +1,7 @@
 // Measures a drill's actuals: how long until the application answered (RTA), and which acknowledged writes were lost (RPA).
 import type { JournalEvent, Mark } from '../../../drill/events.ts';
 import { roundToThousandths } from '../../../support/clock.ts';
-import { findSurviving, selectEvents } from '../../../drill/journal-reader.ts';
+import { findSurviving, selectEvents } from '../../../formats/journal/reader.ts';
 import type { Report } from '../schema.ts';
 
 /** Returns the seconds from the start of the drill to its marks: the first disaster, the first response after it, the last check. */

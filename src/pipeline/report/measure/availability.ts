@@ -1,6 +1,6 @@
 // Measures how available the workload was while a drill kept writing through its disaster.
 import type { JournalEvent } from '../../../drill/events.ts';
-import { type EventOf, findSurviving, selectEvents } from '../../../drill/journal-reader.ts';
+import { type EventOf, findSurviving, selectEvents } from '../../../formats/journal/reader.ts';
 import type { Availability } from '../schema.ts';
 import { roundToThousandths } from '../../../support/clock.ts';
 

@@ -1,6 +1,6 @@
 // Which other drills ran on the same machine: drills share its cores and its disk, so times are comparable only if this was the same.
 import type { JournalEvent } from '../../../drill/events.ts';
-import { selectEvents } from '../../../drill/journal-reader.ts';
+import { selectEvents } from '../../../formats/journal/reader.ts';
 import type { Report } from '../schema.ts';
 import { roundToThousandths } from '../../../support/clock.ts';
 

@@ -1,5 +1,5 @@
 // Runs the team's own test suite against the restored services. Unlike an expectation, it runs once and is not part of the RTA.
-import { shown, withoutTyped } from '../../../drill/shown-text.ts';
+import { shown, withoutTyped } from '../../../support/redaction/shown-text.ts';
 import { retryUnstarted } from '../../../lab/engine/process.ts';
 import { type ContainerProcess, sendInput } from '../../../lab/engine/start-process.ts';
 import type { Observation } from '../../../model/check.ts';

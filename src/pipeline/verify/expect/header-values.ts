@@ -1,5 +1,5 @@
 // Reads the values of the headers with which an `http` expectation signs in. They go into its request, and nowhere else.
-import { shown } from '../../../drill/shown-text.ts';
+import { shown } from '../../../support/redaction/shown-text.ts';
 import { usage } from '../../../support/errors.ts';
 import { decodeText } from '../../../support/decode-text.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';

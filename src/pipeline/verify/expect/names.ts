@@ -1,5 +1,5 @@
 // The names of expectations. They identify a check in the ledger and in the kept proof, so they can't be reworded.
-import { shown } from '../../../drill/shown-text.ts';
+import { shown } from '../../../support/redaction/shown-text.ts';
 import type { Headers } from '../../../project/drill-file/headers.ts';
 import { formatAge } from '../../../support/clock.ts';
 import { describeHeaders } from './header-values.ts';

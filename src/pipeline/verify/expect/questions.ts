@@ -1,6 +1,6 @@
 // Turns each expectation of a drill file into its question.
 import { USUAL_SQL } from '../../../databases/all.ts';
-import { shown, withoutTyped } from '../../../drill/shown-text.ts';
+import { shown, withoutTyped } from '../../../support/redaction/shown-text.ts';
 import { outputOf } from '../../../lab/engine/process.ts';
 import { outputOrThrow } from '../../../lab/containers/sidecar.ts';
 import { runAsRoot } from '../../../lab/containers/volume.ts';

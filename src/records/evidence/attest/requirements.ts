@@ -1,6 +1,6 @@
 // What has to be true before a person's statement is signed: who may say it, and that it says enough.
 import { findLess, listFailed, listPassed } from '../format/as-strict.ts';
-import { readShownNames } from '../../../formats/runs/secrets.ts';
+import { readShownNames } from '../../older-runs/secrets.ts';
 import type { Report } from '../../../pipeline/report/schema.ts';
 import { DrillError, usage } from '../../../support/errors.ts';
 import { quoteNames } from '../../../support/quote-names.ts';

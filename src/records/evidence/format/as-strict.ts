@@ -1,6 +1,6 @@
 // Whether a drill that recovered shows that an earlier finding is gone, and whether a night asked less than the one before.
 import { type Size, SIZES } from '../../../drill/plan.ts';
-import { isShownAs } from '../../../drill/shown-text.ts';
+import { isShownAs } from '../../../formats/expectation-names.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { nameInLedger, type StoredCheck, isExpectation } from '../../../formats/released-words.ts';
 import type { DrillResult } from './ledger.ts';

@@ -1,6 +1,6 @@
 // What has to be known with a result: the run was sealed late, less was asked than in the run before, the clock went back, or its files were
 // removed too early.
-import { isShownAs } from '../../../drill/shown-text.ts';
+import { isShownAs } from '../../../formats/expectation-names.ts';
 import { storedName } from '../../../pipeline/verify/trends/directory-names.ts';
 import { findLess, listGone } from './as-strict.ts';
 import { nameOfRule, parseDuration } from './duration.ts';

@@ -1,5 +1,5 @@
 // Runs that the ledger has and the directory lacks: `clean` removed them, another machine has their files, or someone hid them.
-import { filterReasons } from '../../../formats/runs/secrets.ts';
+import { filterReasons } from '../../older-runs/secrets.ts';
 import { failedIn } from '../format/closings.ts';
 import { FILES_HERE } from '../format/files.ts';
 import { isEnd, type LedgerEntry, type StartEntry } from '../format/ledger.ts';

@@ -1,7 +1,7 @@
 // What stands next to the twelve points: what did not recover, what became of it, and what has to be known with the results. Point 10 judges
 // whether a finding was closed rightly.
 import { join } from 'node:path';
-import { filterReasons } from '../../../formats/runs/secrets.ts';
+import { filterReasons } from '../../older-runs/secrets.ts';
 import { count } from '../../../support/count.ts';
 import { listCircumstances, toSentence } from '../format/circumstances.ts';
 import { describeOutcome, listFindings } from '../format/findings.ts';

@@ -1,5 +1,5 @@
 // The verifier: reads what is there, checks the twelve points, and adds up what they say.
-import { readShownNames } from '../../../formats/runs/secrets.ts';
+import { readShownNames } from '../../older-runs/secrets.ts';
 import { withTexts } from '../../../formats/journal/secret-texts.ts';
 import { count } from '../../../support/count.ts';
 import { describeProgram } from '../../../support/version.ts';

@@ -1,5 +1,5 @@
 // What changed between the last recovered run of a drill and a later one that did not recover.
-import { comparableText } from '../../../drill/shown-text.ts';
+import { comparableText } from '../../../support/redaction/shown-text.ts';
 import type { Report } from '../../../pipeline/report/schema.ts';
 import { formatOthers } from '../../../pipeline/report/measure/side-by-side.ts';
 import { formatLossWindow, formatObjective, formatTime } from '../../../pipeline/report/view/format.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
-import { parseJournal } from '../../../../src/drill/journal-reader.ts';
+import { parseJournal } from '../../../../src/formats/journal/reader.ts';
 import {
   asText,
   inconclusiveSample,

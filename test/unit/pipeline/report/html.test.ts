@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
 import { buildReport } from '../../../../src/pipeline/report/build.ts';
 import { renderFailure, renderIndex, renderReport } from '../../../../src/pipeline/report/html.ts';
-import { parseJournal } from '../../../../src/drill/journal-reader.ts';
+import { parseJournal } from '../../../../src/formats/journal/reader.ts';
 import { buildRun } from '../../../../src/pipeline/report/run.ts';
 import {
   asText,

@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
-import { JOURNAL_VERSION } from '../../../../src/drill/events.ts';
+import { JOURNAL_VERSION } from '../../../../src/formats/journal/versions.ts';
 import { asText, notRecoveredSample, recoveredSample } from '../../../support/report/samples.ts';
 import { Report, Run } from '../../../../src/pipeline/report/schema.ts';
 import { writeDrillReport, writeRunReport } from '../../../../src/pipeline/report/write.ts';

@@ -1,5 +1,5 @@
 // Each kind of expectation as a sentence, for messages. `asked` is its query, pattern or command, already redacted.
-import { shown } from '../../../../drill/shown-text.ts';
+import { shown } from '../../../../support/redaction/shown-text.ts';
 import type { Headers } from '../../../../project/drill-file/headers.ts';
 import { describeHeaders } from '../header-values.ts';
 import { type Command, type Counting, describeBounds } from '../names.ts';

@@ -1,5 +1,5 @@
 // Point 10: what did not recover was found to recover later, and a person linked the two.
-import { readShownNames } from '../../../../formats/runs/secrets.ts';
+import { readShownNames } from '../../../older-runs/secrets.ts';
 import { findLess, listFailed, listPassed } from '../../format/as-strict.ts';
 import type { Attestation } from '../../format/attestation.ts';
 import { verifySignature } from '../../format/bundle.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCheck } from '../../../../../src/drill/run-check.ts';
-import { shown } from '../../../../../src/drill/shown-text.ts';
+import { shown } from '../../../../../src/support/redaction/shown-text.ts';
 import type { CheckResult } from '../../../../../src/model/check.ts';
 import { readStack } from '../../../../../src/project/compose/read-stack.ts';
 import type { Reply } from '../../../../../src/pipeline/verify/expect/question.ts';

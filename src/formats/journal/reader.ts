@@ -1,6 +1,6 @@
 // Parses a journal's text into events. A crash may cut the last line anywhere, so nothing here throws.
-import type { EventName, JournalEvent } from './events.ts';
-import { parseLoosely } from '../support/parse-loosely.ts';
+import type { EventName, JournalEvent } from '../../drill/events.ts';
+import { parseLoosely } from '../../support/parse-loosely.ts';
 
 export type EventOf<N extends EventName> = Extract<JournalEvent, { event: N }>;
 

@@ -2,18 +2,18 @@
 // Nothing is written here.
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { NOTHING_STARTED } from '../released-words.ts';
-import type { LedgerEntry } from '../../records/evidence/format/ledger.ts';
+import type { LedgerEntry } from '../evidence/format/ledger.ts';
 import type { ShownReasons } from './ledger-reasons.ts';
-import { parseJournal } from '../../drill/journal-reader.ts';
+import { parseJournal } from '../../formats/journal/reader.ts';
 import { buildReadableReport } from '../../pipeline/report/readable-report.ts';
 import type { Report, Run } from '../../pipeline/report/schema.ts';
 import { JOURNAL_FILE } from '../../pipeline/report/write.ts';
-import { type CleanedJournal, cleanJournal } from '../journal/secrets.ts';
-import { knowOnlyNamesIn, replacing, shownAgain } from '../journal/secret-texts.ts';
+import { type CleanedJournal, cleanJournal } from '../../formats/journal/secrets.ts';
+import { replacing } from '../../formats/journal/secret-texts.ts';
 import { buildRun } from '../../pipeline/report/run.ts';
-import { upgradeRun } from '../journal/upgrade.ts';
-import { listHarmlessRuns } from './harmless-runs.ts';
+import { upgradeRun } from '../../formats/journal/upgrade.ts';
+import { listHarmlessRuns } from '../../formats/runs/harmless-runs.ts';
+import { shownRemoval, shownWithoutJournal } from '../../formats/runs/shown-reasons.ts';
 
 /** Returns the journals of a run that the filter applies to, by the directory of the drill. */
 export const cleanJournals = (run: string): ReadonlyMap<string, CleanedJournal> =>
@@ -72,12 +72,6 @@ interface RecordedResult {
   readonly expected?: readonly string[] | undefined;
 }
 
-/** Reasons of comparisons contain only numbers, days, and names of tables and directories. */
-const OF_COMPARISON =
-  /has all that|earlier backups|the newest backup|the backup is |\d (?:rows?|files?) on \d{4}-/;
-/** How the verdict names a check that is no expectation. */
-const FAILED_CHECK = /^check "[^"]*" failed: /;
-
 /**
  * Returns what may be shown of a recorded reason. The journal tells which words are swarm-drill's own, so more is hidden without it.
  * @param run the directory of the run; it need not exist
@@ -92,17 +86,7 @@ export function shownReason(
     const cleaned = cleanJournal(journal);
     return cleaned?.found.length ? reportOf(cleaned.text, drill).reason : reason;
   }
-  if (OF_COMPARISON.test(reason)) return reason;
-  using _names = knowOnlyNamesIn([drill, method, ...(expected ?? [])]);
-  const [start = ''] = FAILED_CHECK.exec(reason) ?? [];
-  return start + shownAgain(reason.slice(start.length));
-}
-
-/** Returns what may be shown of why a run was removed. If the run could not start, the ledger quotes the error. */
-function shownRemoval(reason: string): string {
-  if (!reason.startsWith(NOTHING_STARTED)) return reason;
-  using _names = knowOnlyNamesIn([]);
-  return NOTHING_STARTED + shownAgain(reason.slice(NOTHING_STARTED.length));
+  return shownWithoutJournal(reason, [drill, method, ...(expected ?? [])]);
 }
 
 /** Returns undefined for a journal that is missing, empty or unreadable. */

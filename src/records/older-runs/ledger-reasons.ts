@@ -1,7 +1,7 @@
 // The reasons in a ledger, as they may be shown. The first releases wrote passwords and rows into them.
-import type { DrillResult, LedgerEntry } from '../../records/evidence/format/ledger.ts';
-import { NOTHING_STARTED } from '../released-words.ts';
-import { listHarmlessRuns } from './harmless-runs.ts';
+import type { DrillResult, LedgerEntry } from '../evidence/format/ledger.ts';
+import { NOTHING_STARTED } from '../../formats/released-words.ts';
+import { listHarmlessRuns } from '../../formats/runs/harmless-runs.ts';
 
 export interface ShownReasons {
   /** @param directory of the run, as the ledger names it @param path where its files are; they need not exist */

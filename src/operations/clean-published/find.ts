@@ -8,12 +8,12 @@ import {
   LEDGER_HEAD_FILE,
   PLAN_TOKEN_FILE,
 } from '../../records/evidence/format/files.ts';
-import { listHarmlessRuns } from '../runs/harmless-runs.ts';
+import { listHarmlessRuns } from '../../formats/runs/harmless-runs.ts';
 import { isEnd, type LedgerEntry } from '../../records/evidence/format/ledger.ts';
 import type { History } from '../../records/history/history.ts';
-import { cleanJournals, shownReason } from '../runs/secrets.ts';
-import type { CleanedJournal } from '../journal/secrets.ts';
-import type { Replacements } from '../journal/secret-texts.ts';
+import { cleanJournals, shownReason } from '../../records/older-runs/secrets.ts';
+import type { CleanedJournal } from '../../formats/journal/secrets.ts';
+import type { Replacements } from '../../formats/journal/secret-texts.ts';
 
 /** What would no longer hold if a run were changed. */
 export type Cover = 'a signature' | 'a time stamp' | 'the ledger on a branch';

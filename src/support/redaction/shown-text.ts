@@ -1,14 +1,9 @@
 // Redacts the user's texts for reports, because they may contain passwords and names of customers. An
 // expectation is shown up to its first value, and a drill file without its values.
-import { readFile } from 'node:fs/promises';
-import { isOlderNameOfKeyed, isOlderNameOfPlain } from '../formats/expectation-names.ts';
-import { DrillError, reworded } from '../support/errors.ts';
-import { digestKeyId, KEY_ID_DIGITS, keyedDigest } from '../support/keyed-digest.ts';
-import { sha256 } from '../support/sha256.ts';
-import { salvageYaml, yamlLine } from '../support/yaml.ts';
-import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
-import type { Drill } from './plan.ts';
-import { decodeLoosely } from '../support/decode-text.ts';
+import { DrillError, reworded } from '../errors.ts';
+import { digestKeyId, KEY_ID_DIGITS, keyedDigest } from '../keyed-digest.ts';
+import { sha256 } from '../sha256.ts';
+import { salvageYaml, yamlLine } from '../yaml.ts';
 
 /**
  * A harmless part of a path: a word, a number, a word followed by a number, or a short mix such as `v1`. A
@@ -39,7 +34,7 @@ const DIGITS = 16;
 
 /** Matches what `shown` puts in place of a value: a digest, then the id of its key. A plain digest has no id. */
 export const HASHED_VALUE = new RegExp(String.raw`…[\da-f]{${DIGITS}}(?:~[\da-f]{${KEY_ID_DIGITS}})?`, 'g');
-const KEY_ID = new RegExp(String.raw`(?<=…[\da-f]{${DIGITS}}~)[\da-f]{${KEY_ID_DIGITS}}`);
+export const KEY_ID = new RegExp(String.raw`(?<=…[\da-f]{${DIGITS}}~)[\da-f]{${KEY_ID_DIGITS}}`);
 
 const plainDigests = new Map<string, string>();
 
@@ -62,15 +57,6 @@ export function shown(kind: keyof typeof SHOWN, text: string): string {
 export const withPlainDigests = (name: string): string =>
   name.replaceAll(HASHED_VALUE, (value) => plainDigests.get(value) ?? value);
 
-/** Whether two checks ask the same. If their digests have different keys, only what their names show can be compared. */
-export function isShownAs(today: string, earlier: string): boolean {
-  const [key] = KEY_ID.exec(today) ?? [];
-  if (key === undefined) return today === earlier || isOlderNameOfPlain(today, earlier);
-  if (key === KEY_ID.exec(earlier)?.[0]) return today === earlier;
-  const bare = (name: string): string => name.replaceAll(HASHED_VALUE, '…');
-  return bare(today) === bare(earlier) || isOlderNameOfKeyed(today, earlier);
-}
-
 /** Removes the redacted words of `text` from the error's message. Some servers and programs repeat their input. */
 export function withoutTyped(error: unknown, text: string, kind: keyof typeof SHOWN = 'sql'): unknown {
   if (!(error instanceof DrillError)) return error;
@@ -84,23 +70,6 @@ export function withoutTyped(error: unknown, text: string, kind: keyof typeof SH
   );
 }
 
-/**
- * Returns the drill's source as the journal records it. If the source may contain secrets, as in a drill of a
- * stored backup, each value is replaced by `…`. A digest of the file still reveals changes to these values.
- */
-export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'plan'>): Promise<string> {
-  const text = decodeLoosely(await readFile(file));
-  return recordedText(
-    file,
-    text,
-    plan.kind === 'stored-backup' || (plan.kind === 'backup-job' && hasSecret(text)),
-  );
-}
-
-/** The source of a backup job drill shows its checks, unless a field or a command may contain a password. */
-const hasSecret = (text: string): boolean =>
-  /\b(?:env|headers|place)\b/.test(text) || isSecret(text) || redactPasswords(text) !== text;
-
 /** `secrets: { token: { value: '…' } }` in TypeScript. */
 const LITERAL_SECRET = /\b(?:secrets|configs)\b[^;]*?:\s*\{\s*['"]?value\b/;
 
@@ -109,7 +78,7 @@ const keyedHeader = (text: string): string =>
 const HEADER = /^# (?:HMAC-)?SHA-256 of the file(?:, with key (?<key>\w+))?: (?<digest>[0-9a-f]{64})\n/;
 
 /**
- * Like `readRecordedText`, for a source that was already read.
+ * Returns a drill's source as the journal records it: without its values, if they may be secrets.
  * @param isStored whether the drill restores a stored backup
  */
 export function recordedText(file: string, text: string, isStored: boolean, header = keyedHeader): string {
