@@ -5,8 +5,8 @@ set -eu
 tag=$1
 cd @@directory@@
 umask 027
-# The PATH of cron lacks most directories.
-PATH=$PATH:/usr/local/bin:@@node@@
+# The PATH of cron lacks most directories, and may have an older Node.js.
+PATH=@@node@@:$PATH:/usr/local/bin
 
 state=${SWARM_DRILL_STATE:-/var/lib/swarm-drill}
 export SWARM_DRILL_CACHE="${SWARM_DRILL_CACHE:-/var/cache/swarm-drill}"
