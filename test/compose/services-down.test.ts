@@ -98,10 +98,12 @@ test('once accepted, they are only remarks', () => {
   expect(exitCode, all).toBe(0);
   const remark = findingOf(report, 'front-page-failing');
   expect(remark.params).toMatchObject({ acceptedBecause: 'the key is in the safe' });
-  expect(adviseOn(report)).toMatch(/^No check has failed, but not all services run: /);
-  const checks = report.checks.filter(({ kind }) => kind !== 'services-run');
-  expect(adviseOn({ ...report, checks })).toMatch(/^No check has failed, but a page fails: /);
-  expect(adviseOn({ ...report, checks })).toContain(remark.text);
+  // The advice is about the first check that is open.
+  const adviseOnly = (kind: string) =>
+    adviseOn({ ...report, checks: report.checks.filter((one) => one.kind === kind) });
+  expect(adviseOnly('services-run')).toMatch(/^No check has failed, but not all services run: /);
+  expect(adviseOnly('application-answers')).toMatch(/^No check has failed, but a page fails: /);
+  expect(adviseOnly('application-answers')).toContain(remark.text);
 });
 
 test('a service that ran before is red, although no expectation asks it and no file has shrunk', () => {

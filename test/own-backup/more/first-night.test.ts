@@ -193,7 +193,7 @@ async function writeForgotten(): Promise<string> {
 async function writeUnusable(): Promise<string> {
   const lastMonth = daysAgo(31);
   await shop.write('srv/unusable/dumps/shop.sql', dumpOfShop({ until: lastMonth }), lastMonth);
-  await shop.write('srv/unusable/dumps/wiki.sql', dumpOfShop({ until: daysAgo(21) }));
+  await shop.write('srv/unusable/dumps/wiki.sql', dumpOfShop({ until: daysAgo(31 + 21) }));
   // Valkey reads `dump.rdb`, and no other file.
   await shop.write('srv/unusable/keys/nightly.rdb', 'a snapshot');
   for (const name of ['uploads', 'data']) await shop.write(`srv/unusable/${name}/page.txt`, 'a page');
@@ -225,8 +225,8 @@ async function writeUnusable(): Promise<string> {
       { command: 'true', in: 'web' },
       { command: String.raw`printf '\141lice\n'; exit 3`, in: 'notes' },
     ],
-    // A command that fails is tried again for this long.
-    rto: '60s',
+    // A command that fails is tried again for this long. A crash counts after two minutes.
+    rto: '3m',
   });
 }
 
@@ -341,7 +341,7 @@ describe('a first night', needs('root', 'restic', 'sqlite3'), () => {
         params: {
           claim: claimQuery(
             'select count(*) from customers',
-            { service: 'db', database: undefined },
+            { service: 'db', database: 'shop' },
             { 'at-least': 1 },
           ),
           error: 'relation "customers" does not exist',
@@ -363,7 +363,7 @@ describe('a first night', needs('root', 'restic', 'sqlite3'), () => {
       {
         code: 'expectation-service-not-ready',
         subject: 'web',
-        params: { error: expect.stringContaining(`the log of service "web" says "KeyError: 'SHOP_KEY'"`) },
+        params: { error: `the log of service "web" says "KeyError: 'SHOP_KEY'"` },
       },
     ],
     [
