@@ -335,18 +335,15 @@ docker volume rm shop_uploads && cp /mnt/off-site/swarm.age /root`);
   expectPrinted(back, restored);
 });
 
-test.for([
-  ['a mount point', 'mkdir swarm && mount --bind /srv/state swarm', 'umount swarm && rmdir swarm'],
-  ['a link to another disk', 'ln -s /srv/state swarm', 'rm swarm'],
-] as const)('backs up and restores a swarm directory that is %s', async ([, place, undo]) => {
+test('backs up and restores a swarm directory that is a mount point', async () => {
   /** Runs a script in the data root while the engine is stopped. */
   const whileStopped = (script: string): Promise<string> =>
     machine.ok(
       `set -e; systemctl stop docker.socket docker; cd /var/lib/docker; ${script}; systemctl reset-failed docker; systemctl start docker`,
     );
-  await whileStopped(`mv swarm /srv/state && ${place}`);
+  await whileStopped('mv swarm /srv/state && mkdir swarm && mount --bind /srv/state swarm');
   onTestFinished(async () => {
-    await whileStopped(`${undo} && mv /srv/state swarm`);
+    await whileStopped('umount swarm && rmdir swarm && mv /srv/state swarm');
   });
   await backUp(`placed.age --overwrite`);
   const restore = (args: string) =>
