@@ -48,7 +48,7 @@ await testVariants({
       ],
       backup: [
         { in: 'backup', command: 'sh /backup.sh' },
-        inPython('db.execute("VACUUM INTO \'/backups/app.db\'")'),
+        inPython("db.backup(sqlite3.connect('/backups/app.db'))"),
       ],
       restore: {
         db: { postgres: '/shop-*.sql' },
@@ -67,12 +67,7 @@ await testVariants({
   anonymous: {
     stack: changing({ web: { volumes: ['uploads:/uploads', '/exports'] } }),
     fields: { ...AS_PROJECT, disaster: 'stack-removed' },
-    expected: {
-      '.stack-removed': {
-        verdict: 'not-recovered',
-        more: ({ reason }) => expect(reason).toMatch(/^\w+ web:\/exports /),
-      },
-    },
+    expected: { '.stack-removed': red('anonymous-volume-lost', { service: 'web', path: '/exports' }) },
   },
   accidents: {
     fields: {
