@@ -431,9 +431,12 @@ describe('the table of cron', () => {
   test('finds the programs of administrators, which are not in the PATH of cron', async () => {
     await prepare('cron');
     const script = 'ci/cron/swarm-drill-night.sh';
-    const shown = ' exec node-which pivot_root >"$log"';
-    await write(script, (await read(script)).replace(/ run --tag .*"\$log"/, shown));
-    expect(await runLine()).toMatchObject({ exitCode: 0 });
+    await write(script, (await read(script)).replace(/ run --tag .*"\$log"/, ' --version >"$log"'));
+    const lookUp = `process.on('exit', () => child_process.spawnSync('which', ['pivot_root'], { stdio: 'inherit' }))`;
+    const module = encodeURIComponent(`import child_process from 'node:child_process'; ${lookUp}`);
+    expect(await runLine({ NODE_OPTIONS: `--import=data:text/javascript,${module}` })).toMatchObject({
+      exitCode: 0,
+    });
     expect(await read('state/nightly.log')).toMatch(/sbin\/pivot_root$/m);
   });
 
