@@ -6,5 +6,6 @@ from: { archives: /mnt/backup }
 restore:
   db: { postgres: /gitea.sql.gz }
   ./data: { files: /data }
+rewrites: [./data/gitea/queues] # LevelDB replaces its files at each start
 expect:
   - { http: ':3000/demo/handbook/raw/branch/main/README.md', contains: Welcome }
