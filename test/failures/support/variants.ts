@@ -54,18 +54,21 @@ export const green = (...restored: string[]): Expected => ({
   },
 });
 
-/** Call it at the top of a test file. `ONLY` selects variants by a regular expression. */
+/** Call it at the top of a test file. It drills only the variants whose tests are selected, as with `-t`. */
 export async function testVariants(all: Readonly<Record<string, Variant>>): Promise<void> {
   const directory = await projectsDirectory();
-  const variants = Object.entries(all).filter(([name]) => new RegExp(process.env['ONLY'] ?? '').test(name));
+  const variants = Object.entries(all);
   let run: Run;
-  beforeAll(async () => {
+  // oxlint-disable-next-line no-empty-pattern -- vitest reads the names of fixtures from this pattern
+  beforeAll(async ({}, { tasks }) => {
+    const selected = tasks.filter(({ mode }) => mode === 'run').map(({ name }) => name.split(/[. ]/)[0]);
+    const drilled = variants.filter(([name]) => selected.includes(name));
     await mkdir(join(directory, 'node_modules'));
     await symlink(ROOT, join(directory, 'node_modules/swarm-drill'));
     await writeFile(join(directory, 'package.json'), '{ "type": "module" }');
     run = await drillAll(
       directory,
-      await Promise.all(variants.map(([name, one]) => write(directory, name, one))),
+      await Promise.all(drilled.map(([name, one]) => write(directory, name, one))),
     );
   });
   for (const [name, { expected }] of variants)
