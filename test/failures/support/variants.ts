@@ -59,7 +59,7 @@ export async function testVariants(all: Readonly<Record<string, Variant>>): Prom
   const directory = await projectsDirectory();
   const variants = Object.entries(all);
   let run: Run;
-  // oxlint-disable-next-line no-empty-pattern -- vitest reads the names of fixtures from this pattern
+  // vitest reads the names of fixtures from the first parameter, so it has to be a pattern.
   beforeAll(async ({}, { tasks }) => {
     const selected = tasks.filter(({ mode }) => mode === 'run').map(({ name }) => name.split(/[. ]/)[0]);
     const drilled = variants.filter(([name]) => selected.includes(name));
