@@ -37,7 +37,9 @@ type Fate = 'rewritten' | 'unclear' | 'lost';
 
 /** Whether the drill's `rewrites` cover the item. */
 export const isDeclared = ({ kind, name }: Item, { path, declared }: Rewriting): boolean =>
-  declared.some((one) => `${pathOf(path, name, kind === 'file')}/`.startsWith(posix.join(one, '/')));
+  declared.some((one) =>
+    posix.join(pathOf(path, name, kind === 'file'), '/').startsWith(posix.join(one, '/')),
+  );
 
 /** The `take` of the result passes on what is not lost as `rewritten`. It reads the versions once. */
 export async function judgeRewrites(versions: Versions, rewriting: Rewriting, take: Take): Promise<Rewrites> {
