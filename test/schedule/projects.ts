@@ -56,8 +56,16 @@ const COMPUTING = { ...QUICK, workers: 3 } as const;
 /** A drill waits for half of its time, so three keep two cores busy. */
 const IN_LABS = { workers: 3 } as const;
 
-/** These end the labs of other tests with `clean`, fill a disk, or measure their share of the machine. */
-const ALONE = ['compose/give-way', 'compose/keep', 'dumps/full-disk', 'ipvs/*', 'jobs/*'];
+/** These end the labs of other tests with `clean`, fill a disk, or measure time or their share of the machine. */
+const ALONE = [
+  'compose/give-way',
+  'compose/keep',
+  'dumps/full-disk',
+  'ipvs/*',
+  'jobs/*',
+  'manifest/more/busy',
+  'methods/swarm/raft-snapshot',
+];
 
 const CHECK_REPORTS = ['total-loss', 'single-manager'].map((drill) => `node .ci/check-report.mjs ${drill}`);
 
@@ -101,6 +109,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     ...IN_LABS,
     when: 'full',
     files: ['{lab,controls,methods,disasters,scenarios,facts}/**/*'],
+    except: ALONE,
     sharesLab: true,
   },
   // Users' stacks, backups and jobs through the commands, each of which opens its own lab.
