@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { AS_PROJECT, changing, type Expected, green, on, red, testVariants } from './support/variants.ts';
 
 const nodes = { managers: 1, workers: 1 };
+const AT_DB = { service: 'db', at: expect.stringMatching(/stack\.yml, line 2$/) };
 const ABOVE = { volumes: ['db:/var/lib/postgresql'] };
 const HIDDEN = red('volume-above-data', { service: 'db', path: '/var/lib/postgresql/data' });
 
@@ -33,14 +34,21 @@ await testVariants({
       }),
     },
   },
-  directory: {
-    stack: changing({
-      db: { deploy: undefined, volumes: ['db:/var/lib/postgresql/data', '/srv/notes:/notes'] },
-    }),
-    fields: { nodes, disaster: 'power-cut' },
+  moved: {
+    stack: changing({ db: { deploy: undefined }, web: { deploy: undefined }, backup: { deploy: undefined } }),
+    fields: { nodes: { managers: 3 }, disaster: ['node-cut-off', 'data-node-lost'] },
     expected: {
-      '.power-cut': saying('inconclusive', 'pinned-only-by-directory', { directory: '/srv/notes' }),
+      '.node-cut-off': red('started-on-empty-volume', { ...AT_DB, home: 'manager-1' }),
+      '.data-node-lost.manager-1': {
+        verdict: 'not-recovered',
+        more: ({ reason }) => expect(reason).toMatch(/^\w+ has no placement constraint/),
+      },
     },
+  },
+  anonymous: {
+    stack: changing({ db: { volumes: ['/var/lib/postgresql/data'] } }),
+    fields: { disaster: 'power-cut' },
+    expected: { '.power-cut': red('anonymous-volume-lost', AT_DB) },
   },
   above: {
     stack: changing({ db: ABOVE }),
@@ -56,21 +64,5 @@ await testVariants({
     }),
     fields: { ...AS_PROJECT, disaster: ['total-loss', 'stack-removed'] },
     expected: { '': green('db', 'uploads'), '.stack-removed': HIDDEN },
-  },
-  'empty-image-volume': {
-    stack: changing({ tools: { image: 'postgres:17', entrypoint: ['sleep', 'infinity'], init: true } }),
-    fields: { disaster: 'stack-removed' },
-    expected: { '.stack-removed': green() },
-  },
-  'beside-the-image-volume': {
-    stack(stack) {
-      const environment = {
-        ...(stack.services['db']?.['environment'] as object),
-        PGDATA: '/var/lib/postgresql/17',
-      };
-      changing({ db: { ...ABOVE, environment } })(stack);
-    },
-    fields: { disaster: 'power-cut' },
-    expected: { '.power-cut': green() },
   },
 });

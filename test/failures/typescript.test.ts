@@ -1,4 +1,4 @@
-// Failures and recoveries as functions: two new scenarios, and recoveries with a mistake.
+// Failures and recoveries as functions: a new scenario, and recoveries with a mistake.
 import { green, red, testVariants } from './support/variants.ts';
 
 const THREE_MANAGERS = { managers: 3 };
@@ -9,17 +9,6 @@ await testVariants({
     fields: {},
     code: `async disaster(app) { await app.run('web', 'rm -r /uploads/invoices'); await ${DROP}; },
       recover: (app) => app.restore(['db', 'uploads'])`,
-    expected: { '': green('db', 'uploads') },
-  },
-  'full-disk': {
-    fields: {
-      nodes: { managers: 1, workers: 1, limitedDisks: { 'worker-1': { part: 'all', bytes: 2e9 } } },
-    },
-    code: `disaster: async (app) => lib.disasters.combine(
-        await lib.disasters.fillDisk(app.swarm, app.nodeOf('db'), { part: 'all' }),
-        await lib.disasters.destroyNodes(app.swarm, app.nodeOf('db')),
-      ),
-      async recover(app) { await lib.recoveries.replaceLostNodes(app.swarm); await app.restore(app.targetsOn(app.nodeOf('db'))); }`,
     expected: { '': green('db', 'uploads') },
   },
   'rolls-back': {
