@@ -7,7 +7,7 @@ const FILE: Item = {
   kind: 'file',
   key: 'queues/3.log',
   name: 'queues/3.log',
-  presence: 'contents',
+  presence: 'content',
   aspects: {},
 };
 
