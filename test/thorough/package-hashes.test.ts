@@ -39,6 +39,7 @@ function listFunctions(code: string): string[] {
     const own = String(type).includes('Function') ? [codeOfFunction(code.slice(start, end))] : [];
     return [...own, ...Object.values(node).flatMap(visit)];
   };
+  // oxlint-disable-next-line typescript/no-deprecated -- vitest exports no other parser
   return visit(parseAst(code));
 }
 
