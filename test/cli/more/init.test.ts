@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { BackupDrill } from '../../src/project/drill-file/definition.ts';
-import { requireFinished } from '../../src/operations/init/unfinished.ts';
-import { parseYaml } from '../../src/support/yaml.ts';
-import { MAIN } from '../support/program.ts';
+import { BackupDrill } from '../../../src/project/drill-file/definition.ts';
+import { requireFinished } from '../../../src/operations/init/unfinished.ts';
+import { parseYaml } from '../../../src/support/yaml.ts';
+import { MAIN } from '../../support/program.ts';
 
 const SAMPLES = join(import.meta.dirname, 'init');
 const SHOP = await readFile(join(SAMPLES, 'shop.yml'), 'utf8');

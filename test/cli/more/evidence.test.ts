@@ -5,14 +5,14 @@ import { mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readLedger } from '../../src/records/history/ledger.ts';
-import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
-import { payloadOf } from '../../src/records/evidence/format/bundle.ts';
-import type { EvidencePredicate } from '../../src/records/evidence/format/predicate.ts';
-import type { Statement } from '../../src/records/evidence/format/statement.ts';
-import { ownerOf } from '../../src/lab/labels.ts';
-import { SampleReports } from '../support/evidence/signed-run.ts';
-import { ROOT, swarmDrill, swarmDrillWith } from '../support/program.ts';
+import { readLedger } from '../../../src/records/history/ledger.ts';
+import { createKeyPair } from '../../../src/records/evidence/format/keys.ts';
+import { payloadOf } from '../../../src/records/evidence/format/bundle.ts';
+import type { EvidencePredicate } from '../../../src/records/evidence/format/predicate.ts';
+import type { Statement } from '../../../src/records/evidence/format/statement.ts';
+import { ownerOf } from '../../../src/lab/labels.ts';
+import { SampleReports } from '../../support/evidence/signed-run.ts';
+import { ROOT, swarmDrill, swarmDrillWith } from '../../support/program.ts';
 
 let home: string;
 beforeEach(async () => {

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
-import { writeExample } from '../../src/operations/init/example/write-example.ts';
-import { drillResult, ledgerText, night, writeBelow } from '../support/history/ledger.ts';
-import { MAIN } from '../support/program.ts';
+import { writeExample } from '../../../src/operations/init/example/write-example.ts';
+import { drillResult, ledgerText, night, writeBelow } from '../../support/history/ledger.ts';
+import { MAIN } from '../../support/program.ts';
 
 async function exampleWith(
   lines: string,

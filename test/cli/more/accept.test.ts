@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { describeChanges } from '../../src/pipeline/verify/trends/change-facts.ts';
-import { contentsFile, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
-import { rememberCheckNight } from '../../src/pipeline/verify/trends/check-nights.ts';
-import type { Contents } from '../../src/model/contents.ts';
-import { found } from '../../src/pipeline/verify/trends/wording/changes.ts';
-import { MAIN } from '../support/program.ts';
+import { describeChanges } from '../../../src/pipeline/verify/trends/change-facts.ts';
+import { contentsFile, rememberContents } from '../../../src/pipeline/verify/trends/remembered.ts';
+import { rememberCheckNight } from '../../../src/pipeline/verify/trends/check-nights.ts';
+import type { Contents } from '../../../src/model/contents.ts';
+import { found } from '../../../src/pipeline/verify/trends/wording/changes.ts';
+import { MAIN } from '../../support/program.ts';
 
 const NIGHT: Contents = {
   takenAt: '2026-12-21T02:00:00.000Z',
