@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { CheckedTypes } from '../../../src/runner/types/type-check.ts';
 import { MAIN } from '../../support/program.ts';
 
-const WORKER = join(MAIN, '../../runner/types/type-check-worker.js');
+const WORKER = join(MAIN, '../../runner/types/type-check-worker.ts');
 const DRILL = 'drills/shop.drill.ts';
 
 let project: string;

@@ -57,7 +57,7 @@ for (const name of process.argv.slice(2)) {
   let printed = '';
   console.error = (text) => (printed += text);
   const unhandled = watchUnhandled();
-  const { phase, work } = await import('../' + name);
+  const { phase, work } = await import('./' + name);
   const plan = { ...outagePlan(new InMemoryApplication()), recoveryPoint: 'latest' };
   const before = plan[phase];
   plan[phase] = async (context) => {

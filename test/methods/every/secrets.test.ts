@@ -138,7 +138,7 @@ test('the workload has secrets of every kind', () => {
 });
 
 test("git stack at the vault: neither the account's keys, nor the identity, nor a value of a secret", async () => {
-  await expectNoLeak({ said: 'git/ssh.js', inspected: old.imageOf('tools') }, async () => {
+  await expectNoLeak({ said: 'git/ssh.ts', inspected: old.imageOf('tools') }, async () => {
     await using repository = await createStackRepository(old);
     for (const held of [repository.ledger, repository.sessions]) {
       const point = await vault.keep(recordSecrets(gitStack({ remote: 'vault' })), { swarm: old, ...held });
