@@ -146,6 +146,8 @@ test('status and history read the branch, and leave the reports of this machine 
 
 test('the command warns who signs a night without the branch', async () => {
   await writeFile(join(home, 'cleo.pem'), cleo.privatePem, { mode: 0o600 });
+  await writeFile(join(home, 'cleo.pub.pem'), cleo.publicPem);
+  await writeFile(join(home, 'evidence.yml'), 'people: { approvers: [{ name: Cleo, key: cleo.pub.pem }] }\n');
   const { stderr } = await execa(
     process.execPath,
     [

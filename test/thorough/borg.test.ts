@@ -100,7 +100,8 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
     await expect(pick('dump/shop-*.dump')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /the newest backup, archive shop 2 of .*, has .*\/dumps\/shop-2\.dump$/,
+        // A name that a wildcard has matched may be personal.
+        /the newest backup, archive shop 2 of .*, has the similar path .*\/dumps\/…\.dump$/,
       ) as string,
     });
   });
