@@ -29,7 +29,10 @@ export async function listDatabases(server: ExistingServer): Promise<string[] | 
   const timeout = AbortSignal.timeout(scaled(PATIENCE) * 1000);
   const queried = await orAborted(timeout, () => query(server)).catch(() => undefined);
   currentSignal().throwIfAborted();
-  return queried ?? readFiles(server);
+  // Its files may be damaged, and that must not stop the restore that replaces them.
+  const listed = queried ?? (await readFiles(server).catch(() => undefined));
+  currentSignal().throwIfAborted();
+  return listed;
 }
 
 async function query({ service, machine, running }: ExistingServer): Promise<string[] | undefined> {
