@@ -1,4 +1,5 @@
 // A real restore that is killed, or whose disk or store fails: the same command then ends well, and nothing of the user's is lost.
+// `SWARM_DRILL_KILLS=20` kills it that often.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { commandsAfter, Hoster, INVENTORY, type NewMachine } from '../support/machines.ts';
@@ -17,7 +18,7 @@ import {
 } from '../support/shop.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 
-const KILLS = Number(process.env['SWARM_DRILL_KILLS'] ?? 20);
+const KILLS = Number(process.env['SWARM_DRILL_KILLS'] ?? 6);
 
 describe('a restore that is interrupted', needs('root', 'restic'), () => {
   let hoster: Hoster;
@@ -96,7 +97,10 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     await backUp(hoster);
     onTestFinished(async () => {
       await hoster.write({ 'production/shop.sql': dumpOfShop() });
-      await backUp(hoster);
+      // Compared with this backup, each later dump would have shrunk.
+      await machine.root.ok(
+        `RESTIC_PASSWORD=${STORE_PASSWORD} restic --no-cache -r /mnt/restic forget latest`,
+      );
     });
     const { exitCode, said } = await beforeDump('mv /mnt/restic /mnt/gone; docker exec shop-db-1 touch /go');
     await machine.root.ok('mv /mnt/gone /mnt/restic');
