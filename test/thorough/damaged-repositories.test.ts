@@ -33,8 +33,7 @@ const TOOLS = {
   },
   borg: {
     create: 'borg init -e repokey repository',
-    // Its times have whole seconds: two nights are not in the same one.
-    backUp: 'borg create "repository::shop-$(date +%s%N)" "$SHOP"; sleep 1',
+    backUp: 'borg create "repository::shop-$(date +%s%N)" "$SHOP"',
     restoreNewest: `newest=$(borg list --last 1 --format '{archive}' repository)
       mkdir restored; cd restored; borg extract "../repository::$newest"`,
   },
@@ -78,7 +77,8 @@ test.concurrent.for(['restic', 'borg'] as const)(
     await shell(`mkdir -p shop/dumps shop/uploads; ${tool.create}`);
     for (const night of [1, 2]) {
       await writeFile(join(shop, `dumps/shop-${night}.sql`), `select ${night};`);
-      await shell(`head -c 200000 /dev/urandom >shop/uploads/${night}.jpg; ${tool.backUp}`);
+      // The times of backups are compared in whole seconds.
+      await shell(`head -c 200000 /dev/urandom >shop/uploads/${night}.jpg; ${tool.backUp}; sleep 1`);
     }
     const first = await read(join(path, 'repository'));
     if (!('contents' in first)) throw new Error(`the repository can't be read: ${first.reason}`);
