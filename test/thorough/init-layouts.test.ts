@@ -419,7 +419,7 @@ volumes: { model-cache: {} }
     restore: {
       database: { postgres: '/srv/immich/library/backups/immich-db-backup-*.sql.gz' },
       '/srv/immich/library': { files: '/srv/immich/library' },
-      'model-cache': { empty: 'rebuilt at start' },
+      'model-cache': { empty: 'TODO-why' },
     },
   },
   {
