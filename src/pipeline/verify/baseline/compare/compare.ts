@@ -39,8 +39,8 @@ export interface Judged {
 
 export type Take = (judged: Judged) => void;
 
-/** These are absent while a job has stopped the application. */
-const LOCK_FILE = /[./](?:pid|lock)$/i;
+/** A program deletes these when a job stops it, and creates them again when it starts. */
+const RUNTIME_FILE = /[./](?:pid|lock)$|\.tmp$/i;
 
 /** Calls `take` with each item in the order of the keys, and with the rows of a table after that table. */
 export const compare = (
@@ -99,7 +99,7 @@ function judge(was: Item | undefined, then: Item | undefined, is: Item | undefin
     kind !== 'counter' && was.aspects[presence] !== other.aspects[presence];
   const wasWritten = differs(then) || was.version !== then.version;
   if (!is)
-    return wasWritten && kind === 'file' && LOCK_FILE.test(`/${name}`)
+    return wasWritten && kind === 'file' && RUNTIME_FILE.test(`/${name}`)
       ? volatile
       : { ...onOneSide(was, 'missing', policy), wasWritten };
   if (differs(then) || (wasWritten && differs(is))) return { ...volatile, restored: is, after: then };
