@@ -3,8 +3,8 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { needs } from '../../support/needs.ts';
-import { ArchivingServers } from './archiving-servers.ts';
+import { needs } from '../support/needs.ts';
+import { ArchivingServers } from '../programs/wal/archiving-servers.ts';
 
 /** Production gets to 1,010 orders, after a trial restore has archived timeline 2 with 11. */
 async function archiveTrial(servers: ArchivingServers, { isStandby = false } = {}): Promise<void> {

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { followHere } from '../../support/follow-here.ts';
-import { randomScript } from './random-script.ts';
+import { followHere } from '../support/follow-here.ts';
+import { randomScript } from '../programs/runbook/random-script.ts';
 
 const home = await mkdtemp(join(tmpdir(), 'swarm-drill-unchanged-'));
 afterAll(() => rm(home, { recursive: true }));

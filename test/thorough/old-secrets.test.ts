@@ -2,9 +2,9 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { cp, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import type { Verification } from '../../../src/records/evidence/verify/verify.ts';
-import { HttpServer } from '../../support/http-server.ts';
-import { openReleasedProject, type ReleasedProject } from '../../support/released.ts';
+import type { Verification } from '../../src/records/evidence/verify/verify.ts';
+import { HttpServer } from '../support/http-server.ts';
+import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
 
 const SECRETS = /leaked-[a-z-]+|Anna Sample/g;
 const [SIGNED, UNSIGNED] = ['reports/2026-12-23T09-43-58Z', 'unsigned/2026-12-23T09-48-17Z'];

@@ -15,7 +15,7 @@ import type { FilesTarget } from '../../src/project/drill-file/targets.ts';
 import type { StoreSource } from '../../src/sources/kinds.ts';
 import { createJobProject } from '../support/job-project.ts';
 import { needs } from '../support/needs.ts';
-import { restoreItem } from './store/tools.ts';
+import { restoreItem } from '../programs/store/tools.ts';
 
 const { home, write } = await createJobProject();
 const base = join(home, 'drills');
