@@ -127,7 +127,8 @@ await testVariants({
     ...withServers(
       { ledger: ASYNCHRONOUS, blog: mariadb(2), sessions: valkey('--save ""') },
       { db: { ...IN_BIND_MOUNT, ...WITHOUT_FSYNC } },
-      AS_PROJECT,
+      // The RPO of the backups excuses no commit that a power cut loses.
+      { ...AS_PROJECT, rpo: '26h' },
     ),
     expected: {
       '.power-cut': {

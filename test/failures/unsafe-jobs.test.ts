@@ -74,6 +74,12 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     fields: FILES,
     expected: { 'noticed-late': 'no-earlier-backup' },
   },
+  'stays-in-the-project': {
+    of: 'files',
+    script: 'mkdir -p backups; cp -a $data backups/',
+    fields: { from: { directory: '../backups' }, restore: { data: { files: '/_data' } }, nights: 1 },
+    expected: { 'total-loss': 'backup-on-lost-node' },
+  },
   'own-failure': {
     of: 'files',
     script: 'rsync -a $data/ $out/data/',

@@ -97,7 +97,15 @@ describe('init on the backup of a machine', needs('root'), () => {
       '/opt/stacks/notes/compose.yaml',
       '/opt/stacks/shop/compose.dev.yaml',
     ]);
-    expect(await init()).toMatchObject({ shop: 'has a drill', proxy: 'keeps no data', new: 'no data' });
+    const byHand = stringify({ ...(await drill('blog')), compose: '../blog.yml' });
+    await write('.', { 'blog.yml': shop, 'drills/blog.drill.yml': byHand });
+    expect(await init()).toMatchObject({
+      shop: 'has a drill',
+      blog: 'has a drill',
+      proxy: 'keeps no data',
+      new: 'no data',
+    });
+    expect(await readFile(fileOf('blog'), 'utf8')).toBe(byHand);
   });
 
   test('with Portainer finds the name by the volumes, and takes the variables of stack.env', async () => {

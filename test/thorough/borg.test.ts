@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { pickItem } from '../../src/sources/pick.ts';
 import { openStore } from '../../src/sources/open.ts';
 import { seconds } from '../../src/support/clock.ts';
@@ -78,6 +78,13 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
     expect(Number(item.changedAt)).toBeCloseTo(Number(ago(30)), -4);
     expect(await readText(item)).toBe('second');
     expect(await readText(await pick('dumps/-shop*'))).toBe('odd name');
+  });
+
+  test('reads the time of an archive on a machine in another time zone', async () => {
+    vi.stubEnv('TZ', 'Asia/Tokyo');
+    onTestFinished(() => void vi.stubEnv('TZ', undefined));
+    const newest = (await (await open()).points()).find(({ id }) => id === 'shop 2');
+    expect(Number(newest?.takenAt)).toBeCloseTo(Number(ago(0.5)), -4);
   });
 
   test('picks the later one of two archives that were made in the same second', async () => {

@@ -64,7 +64,7 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     expect(await inWeb('ls /media')).toBe('mine');
   });
 
-  test('are saved separately for replicas whose long names differ only at the end', async () => {
+  test('are saved separately for a running and a stopped replica whose long names differ only at the end', async () => {
     const service = 'web'.padEnd(240, '-long');
     await layOut(machine, {
       'compose.yml': {
@@ -77,7 +77,7 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
       ok(`for n in 1 2; do docker exec shop-${service}-$n sh -c "echo ${text} $n >/opt/notes"; done`);
     await ok('docker compose up --detach');
     await write('precious');
-    const said = await ok(RESTORE);
+    const said = await ok(`docker stop shop-${service}-2; ${RESTORE}`);
     expect(await readNotes(archivesIn(said))).toBe('precious 1\nprecious 2');
 
     await write('later');

@@ -68,7 +68,9 @@ describe('a restore onto data', needs('root', 'restic'), () => {
       exitCode: 1,
       said: expect.stringContaining('at or near "nonsense"'),
     });
-    await ok('cp /mnt/backup/shop.sql /srv/backup');
+    // The second attempt finds data of the owner, too.
+    await ok(`cp /mnt/backup/shop.sql /srv/backup; echo between >uploads/mine
+sed -i 's/"token":"[0-9a-f]/"token":"00/g' /var/lib/docker/swarm-drill/shop/record.json`);
     const said = await restored('--set-aside');
     expect(await ok(`tar -xOf ${/\S+shop-web-1\.tar/.exec(said)?.[0]} opt/mine`)).toBe('layer');
     expect(await ok('cat reports/restores/rollback-*')).not.toContain(DB.environment.POSTGRES_PASSWORD);

@@ -91,7 +91,7 @@ until grep -qs ^Restored: /tmp/said; do kill -0 $!; sleep 0.02; done; kill -KILL
       await ok(`[ ! -e ${VOLUMES}/a_data/_data/new ]`);
     });
 
-    test('goes on after a failure, skips one that was restored alone, and not one that was removed', async () => {
+    test('goes on after a failure, skips one that was restored alone but not one that was removed, and exits with the worst code', async () => {
       await layOutThree();
       await ok('truncate --size 2050 /srv/backup/b.tar');
       const failed = await restore('--all');
@@ -99,7 +99,10 @@ until grep -qs ^Restored: /tmp/said; do kill -0 $!; sleep 0.02; done; kill -KILL
       expect(failed.said).toContain('restore b --at');
       await ok('cp /srv/backup/a.tar /srv/backup/b.tar; cd a; docker compose down --volumes');
       await restored('b');
-      const said = await restored('--all');
+      await ok("touch -d '60 days ago' /srv/backup/a.tar");
+      const { exitCode, said } = await restore('--all');
+      expect(said.match(/^Restored[^:]*/gm)).toEqual(['Restored, and not proven', 'Restored']);
+      expect(exitCode).toBe(2);
       expect(said.match(/^skipped \w+/gm)).toEqual(['skipped b']);
       expect(await running()).toBe('a-web-1 b-web-1 c-web-1');
     });

@@ -26,6 +26,8 @@ const STACK = {
     },
     web: { ...witness('web'), ...onDataNode },
     backup: { ...witness('backup'), ...onDataNode },
+    // It may run anywhere, and has to follow the uploads.
+    thumbs: { ...witness('thumbs'), deploy: { ...onDataNode.deploy, placement: {} } },
     // The restored state would start it on the manager.
     gallery: {
       ...witness('gallery'),
@@ -138,18 +140,19 @@ mkdir /mnt/state; swarm-drill swarm backup --output /mnt/state/swarm.age --passp
     expect(
       await worker.root.ok('docker exec $(docker ps -qf name=shop_db) cat /run/secrets/db_password'),
     ).toBe(DB_PASSWORD);
-    expect(await seen()).toBe(`gallery:${PICTURES}\nweb:${PICTURES}`);
+    expect(await seen()).toBe(`gallery:${PICTURES}\nthumbs:${PICTURES}\nweb:${PICTURES}`);
   });
 
   test('leaves the services as their file has them, unless they could lose their node', async () => {
-    expect(
-      await manager.root.ok(
-        "docker service inspect shop_db shop_web --format '{{.Spec.TaskTemplate.Placement.Constraints}}' | uniq",
-      ),
-    ).toBe('[node.labels.data == yes]');
+    const constraintsOf = (services: string) =>
+      manager.root.ok(
+        `docker service inspect ${services} --format '{{.Spec.TaskTemplate.Placement.Constraints}}' | uniq`,
+      );
+    expect(await constraintsOf('shop_db shop_web')).toBe('[node.labels.data == yes]');
     expect(said).toMatch(
       /The data of service gallery is on node manager-1, .*Add a placement constraint for that node/,
     );
+    expect(await constraintsOf('shop_gallery')).toContain('node.labels.drill.start.');
     expect(await worker.root.ok('docker ps -a; docker volume ls; docker images')).not.toContain(
       'swarm-drill',
     );

@@ -193,7 +193,7 @@ export const named = (events: readonly JournalEvent[], name: string): JournalEve
   events.map((event) => (event.event === 'plan' ? { ...event, name } : event));
 
 /** Gives the drill of a sample another RTO, in seconds. */
-export const withRto = (events: readonly JournalEvent[], rtoSeconds: number): JournalEvent[] =>
+export const withRto = (events: readonly JournalEvent[], rtoSeconds: number | null): JournalEvent[] =>
   events.map((event) =>
     event.event === 'plan' ? { ...event, objectives: { ...event.objectives, rtoSeconds } } : event,
   );

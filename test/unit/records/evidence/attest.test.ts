@@ -165,6 +165,12 @@ test.each([
     withRto(recoveredSample(), 900),
     'it was less strict (RTO 900 s, RPO 30 s) than the failed run (RTO 90 s, RPO 30 s)',
   ],
+  [
+    'had no RTO',
+    '2026-11-24T02:00:00Z',
+    withRto(recoveredSample(), null),
+    'than the failed run (RTO 90 s, RPO 30 s)',
+  ],
 ])('refuses to close a finding by a run that %s', async (_, startedAt, events, reason) => {
   const { directory } = await failed();
   const other = await reports.addRun({ startedAt, drills: [events] });
