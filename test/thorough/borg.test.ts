@@ -83,8 +83,9 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
   test('reads the time of an archive on a machine in another time zone', async () => {
     vi.stubEnv('TZ', 'Asia/Tokyo');
     onTestFinished(() => void vi.stubEnv('TZ', undefined));
-    const newest = (await (await open()).points()).find(({ id }) => id === 'shop 2');
-    expect(Number(newest?.takenAt)).toBeCloseTo(Number(ago(0.5)), -4);
+    await expect(pickItem(await open(), join(data, 'uploads'), { rpo, now })).resolves.toMatchObject({
+      changedAt: new Date(`${ago(0.5).toISOString().slice(0, 19)}Z`),
+    });
   });
 
   test('picks the later one of two archives that were made in the same second', async () => {
