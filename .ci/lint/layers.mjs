@@ -35,10 +35,10 @@ const STEPS = [
   'pipeline/deploy/app',
   'pipeline/seed',
   'pipeline/plan',
-  'pipeline/restore/restorer',
 ];
 const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST, FORMATS];
-const BELOW_KINDS = [...BELOW_STEPS, ...STEPS];
+const BELOW_RESTORER = [...BELOW_STEPS, ...STEPS];
+const BELOW_KINDS = [...BELOW_RESTORER, 'restorer'];
 const KINDS = ['stored-backup', 'backup-job', 'scenario'].map((kind) => `drill-kinds/${kind}`);
 const BELOW_REPORT = ['support', 'model', 'drill'];
 const BELOW_RECORDS = [...BELOW_REPORT, REPORT, OLDER_RUNS];
@@ -79,6 +79,7 @@ const LIBRARY = {
   [REPORT]: { may: BELOW_REPORT },
   [OLDER_RUNS]: { may: [...BELOW_REPORT, REPORT], types: [EVIDENCE_FORMAT] },
   ...inOrder(STEPS, BELOW_STEPS),
+  restorer: { may: BELOW_RESTORER },
 
   // No kind of drill imports another. What two of them share belongs in `pipeline/`.
   'drill-kinds/stored-backup': { may: BELOW_KINDS },
@@ -110,20 +111,8 @@ const LIBRARY = {
 
   'operations/manifest': { may: [...BASICS, 'lab/containers', 'databases', 'sources', MANIFEST] },
   'operations/init': { may: [...BELOW_STEPS, ...STEPS.slice(0, STEPS.indexOf('pipeline/verify/checks'))] },
-  // It implements the `Deployment` of `pipeline/deploy`, and reaches the other steps only through `drill-kinds/real-restore.ts`.
-  'operations/restore': {
-    may: [
-      ...TOOLS,
-      ...PROJECT,
-      'pipeline/deploy',
-      'drill-kinds/real-restore.ts',
-      TRENDS,
-      REPORT,
-      'records/history',
-    ],
-  },
+  'operations/restore': { may: [...BELOW_KINDS, 'drill-kinds/stored-backup', REPORT, 'records/history'] },
   'operations/plan': { may: [...BELOW_KINDS, ...KINDS, REPORT, 'records/history', 'records/nights'] },
-  'drill-kinds/real-restore.ts': { may: [...BELOW_KINDS, 'drill-kinds/stored-backup'] },
 };
 /** They know what earlier releases stored. Each may import those before it, and every layer above them may import all. */
 const STORED = ['formats', 'formats/journal', 'formats/runs'];

@@ -1,10 +1,10 @@
 // What a real restore prints: its plan, each step with the time that it took in the last drill, and how it has ended.
 import { join } from 'node:path';
-import type { Finished } from '../operations/restore/machine/progress.ts';
+import type { Finished } from '../operations/restore/several/progress.ts';
 import type { Outcome } from '../operations/restore/outcome/outcome.ts';
 import { publishedTasks, SIGNS, type TimedStep } from '../operations/restore/outcome/report.ts';
-import type { Plan } from '../operations/restore/plan/plan.ts';
-import type { Row } from '../operations/restore/plan/row.ts';
+import type { Plan } from '../restorer/plan/plan.ts';
+import type { Row } from '../restorer/plan/row.ts';
 import { statusOf } from '../pipeline/report/check-status.ts';
 import { formatDate } from '../sources/wording.ts';
 import { formatSeconds, monotonic, roundToThousandths, utcNow } from '../support/clock.ts';

@@ -1,18 +1,18 @@
 // Which files of a project would be lost with its machine, with real git, restic and tar.
+import { execa } from 'execa';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { filesSurvive } from '../../src/pipeline/verify/checks/files-survive.ts';
-import type { FoundBackup } from '../../src/pipeline/restore/restorer/restorer.ts';
+import type { FoundBackup } from '../../src/restorer/found-backup.ts';
+import { findingOf, reasonsOf } from '../support/findings.ts';
 import { needs } from '../support/needs.ts';
 import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
-import { findingOf, reasonsOf } from '../support/findings.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
 /** What the check sees if `.env` is in no backup. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { readProgram } from '../../src/operations/restore/aside/move-data.ts';
+import { readProgram } from '../../src/restorer/aside/move-data.ts';
 import { needs } from '../support/needs.ts';
 
 const FUNCTIONS = `run() { python3 -c "$PROGRAM" "$@" --root=/ --state="$PWD/state" --name="$PWD/data" --path="$PWD/data" --beside; }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { LOOK } from '../../src/operations/restore/machine/look.ts';
+import { LOOK } from '../../src/restorer/machine/look.ts';
 import { needs } from '../support/needs.ts';
 
 /** An NFS server with `root_squash` treats root as this user. */

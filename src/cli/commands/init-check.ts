@@ -1,16 +1,16 @@
 // `init` checks the drills that it has written, as `validate` does. Only images are left to that command: it asks registries for them.
-import { toDrillFile } from '../../drill/file-name.ts';
+import { findRoom } from '../../drill-kinds/stored-backup/room.ts';
 import type { CheckedNeed } from '../../drill/conditions.ts';
+import { toDrillFile } from '../../drill/file-name.ts';
+import { previewChoice } from '../../lab/find-source.ts';
+import type { ManifestAdvice } from '../../model/production.ts';
+import { UNFILLED } from '../../project/drill-file/placeholders.ts';
+import type { FoundBackup } from '../../restorer/found-backup.ts';
 import { loadDrills } from '../../runner/select/drill-files.ts';
 import { DrillError } from '../../support/errors.ts';
-import { UNFILLED } from '../../project/drill-file/placeholders.ts';
+import { once } from '../../support/once.ts';
 import { formatFinding } from './doctor.ts';
 import { checkDrill, describeMistake } from './validate.ts';
-import type { ManifestAdvice } from '../../model/production.ts';
-import type { FoundBackup } from '../../pipeline/restore/restorer/restorer.ts';
-import { findRoom } from '../../drill-kinds/stored-backup/room.ts';
-import { previewChoice } from '../../lab/find-source.ts';
-import { once } from '../../support/once.ts';
 
 const chooseOnce = once(previewChoice);
 

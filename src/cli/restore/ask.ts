@@ -1,7 +1,7 @@
 // The questions before a real restore.
-import type { Purpose } from '../../operations/restore/machine/record.ts';
-import { STATE_PURPOSE } from '../../operations/restore/plan/archiving.ts';
-import type { Plan } from '../../operations/restore/plan/plan.ts';
+import type { Purpose } from '../../restorer/machine/record.ts';
+import { STATE_PURPOSE } from '../../restorer/plan/archiving.ts';
+import type { Plan } from '../../restorer/plan/plan.ts';
 import { usage } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
 import { askForWord, askForYes } from '../../terminal/confirm.ts';

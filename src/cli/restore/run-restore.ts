@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { readLastResults } from '../../records/history/drill-history.ts';
 import { withProgress } from '../../lab/progress.mjs';
 import { readOf } from '../../drill-kinds/backup-drill.ts';
-import type { WithManager } from '../../operations/restore/change/swarm-state.ts';
+import type { WithManager } from '../../restorer/change/swarm-state.ts';
 import type { Outcome } from '../../operations/restore/outcome/outcome.ts';
 import { type TimedStep, writeReport } from '../../operations/restore/outcome/report.ts';
 import { restoreForReal, type RestoreRequest } from '../../operations/restore/restore.ts';

@@ -19,7 +19,7 @@ import { checkNumbers } from '../../project/drill-file/unclear-numbers.ts';
 import { observe } from '../../pipeline/locate/check-store.ts';
 import { findMachineNeeds } from '../../pipeline/plan/machine-needs.ts';
 import { checkStacks } from '../../pipeline/plan/check-stacks.ts';
-import { restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
+import { restorerOf } from '../../restorer/restorer.ts';
 import { scopeOf } from '../../pipeline/plan/scope.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 import { writeMarker } from '../../pipeline/verify/baseline/job/markers.ts';

@@ -1,26 +1,27 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
 import { join } from 'node:path';
-import { askOwn } from '../../support/own-question.ts';
-import { step } from '../../support/trace.ts';
-import { copiesOf } from '../../project/drill-file/targets.ts';
-import { findBackup } from '../../pipeline/restore/restorer/find-backup.ts';
-import { isWithin } from '../../project/mounts/project.ts';
-import { type ReadDrill, withSources } from '../../pipeline/plan/read-drill.ts';
-import { type FoundBackup, restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
-import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
 import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
+import { type ReadDrill, withSources } from '../../pipeline/plan/read-drill.ts';
+import { findWorking, type Working } from '../../pipeline/verify/application/working/look.ts';
 import type { DuringJob } from '../../pipeline/verify/baseline/job/busy/checks.ts';
 import type { JobPlace } from '../../pipeline/verify/baseline/job/checks.ts';
+import type { SecondNight } from '../../pipeline/verify/baseline/job/nights/second-night.ts';
+import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
 import { inspectContainers } from '../../pipeline/verify/baseline/stack/service-containers.ts';
-import { findWorking, type Working } from '../../pipeline/verify/application/working/look.ts';
+import { copiesOf } from '../../project/drill-file/targets.ts';
 import { findService } from '../../project/mounts/lookup.ts';
+import { isWithin } from '../../project/mounts/project.ts';
+import { findBackup } from '../../restorer/find-backup.ts';
+import type { FoundBackup } from '../../restorer/found-backup.ts';
+import { restorerOf } from '../../restorer/restorer.ts';
+import { askOwn } from '../../support/own-question.ts';
+import { step } from '../../support/trace.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import { type Dropped, findDropped } from './dropped.ts';
 import { listUntouched } from './nights/untouched.ts';
-import type { SecondNight } from '../../pipeline/verify/baseline/job/nights/second-night.ts';
 import type { JobDrill } from './read-job.ts';
 import { runBusyJob } from './run-busy.ts';
-import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
 
 /** The job's backup and the baseline. Both are kept outside the lab, so they survive the loss of every node. */
 export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {

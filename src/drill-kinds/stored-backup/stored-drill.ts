@@ -1,45 +1,41 @@
 // The drill of a stored backup, as a plan for the runner: its phases in order, and the file that implements each.
 import { dirname } from 'node:path';
 import { declare } from '../../drill/drill.ts';
-import type { BackupPlan, LostBackupPlan } from '../../drill/stored-plan.ts';
-import type { Drill } from '../../drill/plan.ts';
 import { STORED_BACKUP } from '../../drill/failure-class.ts';
-import { DrillError } from '../../support/errors.ts';
-import { reportFact } from '../../support/trace.ts';
-import { type BackupDrill, isDumpAlone } from '../../project/drill-file/definition.ts';
-import { askRestored } from '../../pipeline/verify/expect/ask-restored.ts';
-import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
-import {
-  findBackup,
-  findOptionsOf,
-  listBackups,
-  readExternals,
-} from '../../pipeline/restore/restorer/find-backup.ts';
+import type { Drill } from '../../drill/plan.ts';
+import type { BackupPlan, LostBackupPlan } from '../../drill/stored-plan.ts';
+import { hasNoApplication } from '../../pipeline/deploy/session.ts';
+import { findManifests } from '../../pipeline/locate/find-manifests.ts';
+import { sourcesOf, storesOf } from '../../pipeline/locate/find-stored.ts';
+import { describeConditions, objectivesOf } from '../../pipeline/plan/conditions.ts';
 import { findMachineNeeds } from '../../pipeline/plan/machine-needs.ts';
-import { withServers } from './dump-alone.ts';
-import { recordIntervals } from './intervals.ts';
-import { checkNeeds } from './needs.ts';
-import { leastSpace } from './room.ts';
 import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
-import { prepareSwarm, restoreBackup } from '../../pipeline/restore/restorer/restore-backup.ts';
-import { type FoundBackup, restorerOf } from '../../pipeline/restore/restorer/restorer.ts';
-import { recordMigration, restoreForUpgrade } from './upgrade.ts';
-import { isUpgrade, listReplaced } from '../../project/drill-file/other-images.ts';
-import { monotonic } from '../../support/clock.ts';
 import { scopeOf } from '../../pipeline/plan/scope.ts';
 import { coverageOfStack } from '../../pipeline/verify/checks/coverage.ts';
 import { recordNewestRecords } from '../../pipeline/verify/checks/newest-records.ts';
 import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
-import { areServicesUp } from '../../pipeline/verify/checks/services-up.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
-import { describeConditions, objectivesOf } from '../../pipeline/plan/conditions.ts';
+import { areServicesUp } from '../../pipeline/verify/checks/services-up.ts';
+import { askRestored } from '../../pipeline/verify/expect/ask-restored.ts';
+import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
+import { reportProduction } from '../../pipeline/verify/production/report-production.ts';
+import { type BackupDrill, isDumpAlone } from '../../project/drill-file/definition.ts';
+import { isUpgrade, listReplaced } from '../../project/drill-file/other-images.ts';
+import { checkUnfilledLines } from '../../project/drill-file/placeholders.ts';
 import { isInParts } from '../../project/drill-file/targets.ts';
 import { checkNumbers } from '../../project/drill-file/unclear-numbers.ts';
-import { checkUnfilledLines } from '../../project/drill-file/placeholders.ts';
-import { sourcesOf, storesOf } from '../../pipeline/locate/find-stored.ts';
-import { findManifests } from '../../pipeline/locate/find-manifests.ts';
-import { reportProduction } from '../../pipeline/verify/production/report-production.ts';
-import { hasNoApplication } from '../../pipeline/deploy/session.ts';
+import { findBackup, findOptionsOf, listBackups, readExternals } from '../../restorer/find-backup.ts';
+import type { FoundBackup } from '../../restorer/found-backup.ts';
+import { prepareSwarm, restoreBackup } from '../../restorer/restore-backup.ts';
+import { restorerOf } from '../../restorer/restorer.ts';
+import { monotonic } from '../../support/clock.ts';
+import { DrillError } from '../../support/errors.ts';
+import { reportFact } from '../../support/trace.ts';
+import { withServers } from './dump-alone.ts';
+import { recordIntervals } from './intervals.ts';
+import { checkNeeds } from './needs.ts';
+import { leastSpace } from './room.ts';
+import { recordMigration, restoreForUpgrade } from './upgrade.ts';
 
 /** @throws DrillError `usage` */
 export async function declareStoredDrill(file: string, written: BackupDrill): Promise<Drill> {

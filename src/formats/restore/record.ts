@@ -1,7 +1,7 @@
 // Upgrades the record of a restore that 0.2.0 began. It has no identities, so all that this restore wrote counts as the user's data.
 // 0.2.0 kept it in a volume with the name of the helper container, and set data aside without a journal of moves: see `Attempt.adopted`.
 import { z } from 'zod';
-import type { Attempt, Cleared, RestoreRecord } from '../../operations/restore/machine/record.ts';
+import type { Attempt, Cleared, RestoreRecord } from '../../restorer/machine/record.ts';
 
 const Stopped = z.object({
   id: z.string(),

@@ -1,24 +1,26 @@
 // `swarm-drill restore`: what a drill rehearses in the lab, on real machines.
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
-import type { ReadDrill } from '../../drill-kinds/real-restore.ts';
+import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
+import { planState, restoreState, type WithManager } from '../../restorer/change/swarm-state.ts';
+import { findDeployOptions } from '../../restorer/deploy/users-docker.ts';
+import { requireAlone } from '../../restorer/machine/helper.ts';
+import { type Machine, openMachine } from '../../restorer/machine/machine.ts';
+import type { Purpose } from '../../restorer/machine/record.ts';
+import { purposeOf } from '../../restorer/plan/archiving.ts';
+import type { Job } from '../../restorer/plan/job.ts';
+import { provideNodes } from '../../restorer/plan/missing-nodes.ts';
+import { makePlan, type Plan } from '../../restorer/plan/plan.ts';
+import { note, requireNoStop, type Row } from '../../restorer/plan/row.ts';
 import { DrillError, hintOf, reasonOf, usage } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import { type CarriedOut, carryOut } from './carry-out.ts';
-import { planState, restoreState, type WithManager } from './change/swarm-state.ts';
-import { findDeployOptions } from './deploy/users-docker.ts';
-import { type Machine, openMachine } from './machine/machine.ts';
-import { requireAlone } from './machine/helper.ts';
-import { type Finished, markPending, readFinished } from './machine/progress.ts';
-import type { Purpose } from './machine/record.ts';
-import { purposeOf } from './plan/archiving.ts';
-import { isStillRestored } from './plan/finished.ts';
-import { findProviders, inDependencyOrder } from './plan/projects.ts';
+import { describeDrills } from './earlier-drills.ts';
+import { findJob, type JobOptions, requireRestorable } from './find-job.ts';
 import { isFinished, type Outcome, stoppedBy } from './outcome/outcome.ts';
-import { findJob, type Job, type JobOptions, requireRestorable } from './plan/job.ts';
-import { provideNodes } from './plan/missing-nodes.ts';
-import { judgeOverlaps } from './plan/overlaps.ts';
-import { makePlan, type Plan } from './plan/plan.ts';
-import { note, requireNoStop, type Row } from './plan/row.ts';
+import { isStillRestored } from './several/finished.ts';
+import { findProviders, inDependencyOrder } from './several/order.ts';
+import { judgeOverlaps } from './several/overlaps.ts';
+import { type Finished, markPending, readFinished } from './several/progress.ts';
 
 export interface RestoreRequest extends JobOptions {
   /** By name. Undefined for a drill that is not one of a stored backup. */
@@ -156,7 +158,9 @@ async function showPlan({ reports, withManager, show }: RestoreRequest, project:
   const { job, machines, silent } = project;
   const file = job.only ? undefined : job.found.swarm;
   const state = file && (await step('look at the swarm', () => planState(machines[0], file, withManager)));
-  const plan = await step('look at the machine', () => makePlan(job, machines, { reports, state, silent }));
+  const plan = await step('look at the machine', async () =>
+    makePlan(job, machines, { history: await describeDrills(job, reports), state, silent }),
+  );
   for (const { machine, record } of plan.survey.machines) machine.images.areNeeded = record !== undefined;
   show(plan);
   return { ...project, plan, needsState: state !== undefined };

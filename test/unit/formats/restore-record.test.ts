@@ -1,7 +1,7 @@
 // The records of restores that released versions left on a machine.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { newRecord, RestoreRecord } from '../../../src/operations/restore/machine/record.ts';
+import { newRecord, RestoreRecord } from '../../../src/restorer/machine/record.ts';
 import { upgradeRecord } from '../../../src/formats/restore/record.ts';
 import { released, releasedRecord } from '../../support/released.ts';
 

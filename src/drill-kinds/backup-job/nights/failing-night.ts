@@ -2,7 +2,7 @@
 import { blameFor } from '../../../drill/verdict/blame.ts';
 import { refuseConnections } from '../../../pipeline/destroy/network/refuse.ts';
 import { findTarget, type StoredTarget } from '../../../pipeline/locate/find-stored.ts';
-import { findOptionsOf } from '../../../pipeline/restore/restorer/find-backup.ts';
+import { findOptionsOf } from '../../../restorer/find-backup.ts';
 import { found } from '../../../pipeline/verify/baseline/job/nights/wording.ts';
 import { readSnapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { inspectContainers, isRunning } from '../../../pipeline/verify/baseline/stack/service-containers.ts';

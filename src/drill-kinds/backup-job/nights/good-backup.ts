@@ -4,7 +4,7 @@ import { isRepository } from '../../../pipeline/backup/storage/ageing/age-store.
 import type { PlannedStore } from '../../../pipeline/backup/storage/plan-storage.ts';
 import { findTarget, type StoredTarget } from '../../../pipeline/locate/find-stored.ts';
 import type { ReadDrill } from '../../../pipeline/plan/read-drill.ts';
-import { findOptionsOf } from '../../../pipeline/restore/restorer/find-backup.ts';
+import { findOptionsOf } from '../../../restorer/find-backup.ts';
 import { isFromBackup, type StoredKind } from '../../../project/drill-file/targets.ts';
 import { collectedOf } from '../../../sources/collected.ts';
 import type { Location, StoredItem } from '../../../sources/store.ts';

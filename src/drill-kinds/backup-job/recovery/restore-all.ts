@@ -3,23 +3,24 @@
 import { runsSql } from '../../../databases/recognise.ts';
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
 import { patientLimit } from '../../../drill/rto.ts';
-import { seconds } from '../../../support/clock.ts';
-import { DrillError, reworded } from '../../../support/errors.ts';
-import { reportFact } from '../../../support/trace.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
-import type { RestoredStacks } from '../../../pipeline/verify/checks/restored.ts';
 import { listStarted } from '../../../pipeline/deploy/containers.ts';
 import { readLives } from '../../../pipeline/deploy/lives.ts';
 import { awaitRunning, awaitServers, inRecovery, isNotRunning } from '../../../pipeline/deploy/running.ts';
 import { servicesToStart, type Session } from '../../../pipeline/deploy/session.ts';
-import { prepareSwarm, restoreBackup } from '../../../pipeline/restore/restorer/restore-backup.ts';
 import { startServers } from '../../../pipeline/restore/fill-servers.ts';
-import { type FoundBackup, restorerOf } from '../../../pipeline/restore/restorer/restorer.ts';
 import type { DataSet } from '../../../pipeline/verify/baseline/job/data-set.ts';
 import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { readLogins } from '../../../pipeline/verify/baseline/stack/logins.ts';
+import type { RestoredStacks } from '../../../pipeline/verify/checks/restored.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
+import type { FoundBackup } from '../../../restorer/found-backup.ts';
+import { prepareSwarm, restoreBackup } from '../../../restorer/restore-backup.ts';
+import { restorerOf } from '../../../restorer/restorer.ts';
+import { seconds } from '../../../support/clock.ts';
+import { DrillError, reworded } from '../../../support/errors.ts';
+import { reportFact } from '../../../support/trace.ts';
 import type { TakenBackup } from '../take-backup.ts';
 
 export interface RestoredWhole {

@@ -11,16 +11,16 @@ import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
 import { restoreData, startOthers } from '../../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
-import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { selectData } from '../../../pipeline/verify/baseline/job/data-set.ts';
+import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { locateCopies } from '../../../pipeline/verify/baseline/stack/locate-mount.ts';
 import {
   isRunning,
   type StackContainer,
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { findAffected, findUntouched } from '../../../project/drill-file/affected-services.ts';
+import { sessionOn } from '../../../restorer/found-backup.ts';
 import { step, withoutFacts } from '../../../support/trace.ts';
-import { sessionOn } from '../../../pipeline/restore/restorer/restore-backup.ts';
 import type { TargetGroup } from '../layout.ts';
 import type { TakenBackup } from '../take-backup.ts';
 import type { Commands } from './commands.ts';

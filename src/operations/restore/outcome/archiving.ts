@@ -3,9 +3,9 @@ import { queryDatabase } from '../../../databases/query.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import { seconds } from '../../../support/clock.ts';
-import { type Archiver, continuesArchive, listArchivers } from '../plan/archiving.ts';
-import type { Job } from '../plan/job.ts';
-import type { Task } from '../plan/missing-nodes.ts';
+import { type Archiver, continuesArchive, listArchivers } from '../../../restorer/plan/archiving.ts';
+import type { Job } from '../../../restorer/plan/job.ts';
+import type { Task } from '../../../restorer/plan/missing-nodes.ts';
 
 const PATIENCE = seconds(30);
 

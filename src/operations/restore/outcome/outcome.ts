@@ -4,8 +4,8 @@ import { countStatus } from '../../../pipeline/report/check-status.ts';
 import { count } from '../../../support/count.ts';
 import { causesOf, DrillError, hintOf, reasonOf, wordsOf } from '../../../support/errors.ts';
 import { fullDiskIn } from '../../../support/program/machine-failure.ts';
-import type { Task } from '../plan/missing-nodes.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { Task } from '../../../restorer/plan/missing-nodes.ts';
+import type { Plan } from '../../../restorer/plan/plan.ts';
 
 export interface Outcome {
   readonly plan: Plan;

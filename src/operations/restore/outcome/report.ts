@@ -9,7 +9,7 @@ import { runNameAt, utcNow } from '../../../support/clock.ts';
 import { shownOutput } from '../../../support/errors.ts';
 import { toolVersion } from '../../../support/version.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
-import type { Task } from '../plan/missing-nodes.ts';
+import type { Task } from '../../../restorer/plan/missing-nodes.ts';
 import type { Outcome } from './outcome.ts';
 
 export interface TimedStep {

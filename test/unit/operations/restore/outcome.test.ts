@@ -7,7 +7,7 @@ import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
 import { judgeChecks } from '../../../../src/operations/restore/outcome/outcome.ts';
 import { writeReport } from '../../../../src/operations/restore/outcome/report.ts';
-import type { Plan } from '../../../../src/operations/restore/plan/plan.ts';
+import type { Plan } from '../../../../src/restorer/plan/plan.ts';
 import { printOutcome } from '../../../../src/terminal/restore-view.ts';
 
 test('a restore shows a check without data as not checked, and does not count it as passed', async () => {

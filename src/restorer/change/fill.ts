@@ -1,0 +1,107 @@
+// Fills the empty restore targets with the code of a drill.
+import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
+import type { Session } from '../../pipeline/deploy/session.ts';
+import { isWithin } from '../../project/mounts/project.ts';
+import { restoreData } from '../../pipeline/restore/restore-stacks.ts';
+import type { RestoredData } from '../../pipeline/restore/restored-data.ts';
+import type { Seconds } from '../../support/clock.ts';
+import { step } from '../../support/trace.ts';
+import { addCommitted, claim } from '../aside/move-data.ts';
+import type { RealDeployment } from '../deploy/real-deployment.ts';
+import { ENGINE_DISK } from '../machine/look.ts';
+import type { RealSwarm } from '../machine/real-swarm.ts';
+import { runScript } from '../machine/run-script.ts';
+import type { Place } from '../plan/places.ts';
+import type { MachinePlan, Plan } from '../plan/plan.ts';
+import { createPlaces } from './create-places.ts';
+import { type Destination, restoreFiles } from './restore-files.ts';
+
+export async function fill(
+  plan: Plan,
+  session: Session & { readonly swarm: RealSwarm },
+  destinations: readonly Destination[],
+  limit: Seconds,
+): Promise<RestoredData> {
+  const { job } = plan;
+  const { swarm } = session;
+  // With `--only`, a service that does not start needs nothing.
+  const isUsed = ({ role, services }: Place): boolean =>
+    role === 'data' || services.some((one) => !job.leftOut.has(one));
+  const create = (isWanted: (place: Place) => boolean): Promise<unknown> =>
+    Promise.all(
+      destinations.map(({ seen: { machine, needed } }) =>
+        createPlaces(job, machine, swarm.node(machine.name), needed.filter(isUsed).filter(isWanted)),
+      ),
+    );
+  const targets = destinations.flatMap(({ seen }) => seen.places);
+  // The backup may bring these, also as files.
+  const isInner = ({ source, role }: Place): boolean =>
+    role === 'other' && targets.some((outer) => source !== outer.source && isWithin(source, outer.source));
+  await create((place) => !isInner(place));
+  await Promise.all([
+    ...plan.machines.map((one) => reachDirectly(one, swarm)),
+    ...destinations.map(({ helper, seen }) =>
+      claim(
+        helper,
+        seen.places.filter(({ isShare, has }) => !isShare && has !== 'shared'),
+      ),
+    ),
+  ]);
+
+  const remarks: string[] = [];
+  const onRemark = (remark: string): void => void remarks.push(remark);
+  const restored = await restoreData(session, job.found, {
+    limit,
+    onArtifact: ({ name, warnings = [] }) => remarks.push(...warnings.map((text) => `${name}: ${text}`)),
+    // They are for the evidence of drills.
+    hasDigests: false,
+    restoreFiles: (one) => restoreFiles({ job, session, destinations, onRemark }, one),
+    beforeServers: (unfilled) =>
+      create((place) => isInner(place) && !unfilled.some((outer) => isWithin(place.source, outer))),
+  });
+  // A directory that is recorded as filled has its committed files already.
+  for (const { helper, seen } of destinations)
+    for (const { source } of seen.places)
+      if (!Object.hasOwn(helper.record.filled, source)) await addCommitted(helper, source);
+  await create(isInner);
+  return { ...restored, differences: [...remarks, ...restored.differences] };
+}
+
+/** As in the embedded lab, root lets the backup tool write by itself. */
+async function reachDirectly({ machine, disks }: MachinePlan, swarm: RealSwarm): Promise<void> {
+  for (const [source, { isHere }] of disks) {
+    if (!isHere || source === ENGINE_DISK) continue;
+    const volume = source.startsWith('/') ? undefined : await machine.engine.volumes.inspect(source);
+    // Other volumes are mounted only while a container runs.
+    const isPlain = !volume || (volume.Driver === 'local' && volume.Options?.['device'] === undefined);
+    // With the slash, `find` follows a link to a folder.
+    if (isPlain) swarm.reachDirectly(machine.name, source, `${volume?.Mountpoint ?? source}/`);
+  }
+}
+
+/** Removes the copies of backups that this run has made for tools to read in their services. */
+export async function dropCopies(
+  { job, places, placement }: Plan,
+  deployment: RealDeployment,
+): Promise<void> {
+  for (const target of job.targets) {
+    if (target.kind !== 'load' || !target.copy) continue;
+    const { volume } = target.copy;
+    const [machine = placement.machines[0]] = placement.allowed.get(target.service.fullName) ?? [];
+    if (!(await ignoreNotFound(machine.engine.volumes.inspect(volume)))) continue;
+    await step(`remove the copy of the backup from ${target.name}`, async () => {
+      await runScript(machine, {
+        purpose: `empty ${volume}`,
+        text: 'find /copy -xdev -mindepth 1 -delete',
+        writes: { '/copy': volume },
+      });
+      // Without a volume of its own, the server has the data only as long as this container.
+      if (!places.some(({ entries }) => entries.includes(target.name))) return;
+      await deployment.unmount(target.service, volume);
+      await machine.engine.volumes.remove(volume).catch((error: unknown) => {
+        // Compose passes it on to the new container if the image wants a volume there.
+        if (!isConflict(error)) throw error;
+      });
+    });
+  }
+}

@@ -1,0 +1,169 @@
+// Stacks on a real swarm. As in a drill, a constraint holds each service back until a label of its node says that the data is there.
+import type { ServiceSpec } from '../../lab/engine/api.ts';
+import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
+import { holdInComposeFile, holdService, startLabel } from '../../lab/swarm/service/hold.ts';
+import { constrainServices, holdServices, releaseOn } from '../../pipeline/deploy/deploy.ts';
+import { createExternals } from '../../pipeline/deploy/externals.ts';
+import { homeOf, servicesOf, type Session } from '../../pipeline/deploy/session.ts';
+import { withoutKnown } from '../../pipeline/restore/swarm/swarm-contents.ts';
+import { minutes } from '../../support/clock.ts';
+import { waitUntil } from '../../support/poll.ts';
+import { listObjects } from '../../swarm-backup/engine/probe.ts';
+import { editMember } from '../../lab/swarm/membership.ts';
+import { listOfService, serviceOf } from '../../lab/swarm/service/containers.ts';
+import { editService, updateByForce } from '../../lab/swarm/service/edit-service.ts';
+import { addedVolumes } from '../../project/drill-file/targets.ts';
+import { stopContainers } from '../aside/containers.ts';
+import type { Machine } from '../machine/machine.ts';
+import { holdingSidecars } from '../plan/job.ts';
+import { homesOf, membersFor } from '../plan/placement.ts';
+import type { Plan } from '../plan/plan.ts';
+import { isDefined } from '../plan/survey.ts';
+import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
+import { deployStack } from './users-docker.ts';
+import { isAlive } from '../../pipeline/deploy/containers.ts';
+
+/** A database may have a long `stop_grace_period`. */
+const TO_STOP = { limit: minutes(15) };
+
+export function realStacks(plan: Plan, session: Session): RealDeployment {
+  const { job, placement } = plan;
+  const [machine] = placement.machines;
+  const { swarm } = session;
+  const homes = new Map([...homesOf(placement)].filter(([service]) => hasLocalData(plan, service)));
+  return {
+    async deploy(values) {
+      if (job.only) return mountAdded(plan, session).then(() => []);
+      const known = await listObjects(machine.engine);
+      const lacking = values.filter(({ kind, name }) => !known[`${kind}s`].some((one) => one.name === name));
+      await createExternals(swarm, withoutKnown(job.stacks, known), lacking);
+      for (const stack of job.stacks) await deployStack({ job, machine, stack }, heldBack(stack, session));
+      return [];
+    },
+    describeChanges: async () => [],
+    async changeStart({ fullName }, change) {
+      const { ContainerSpec: own } = (await machine.engine.services.inspect(fullName)).Spec.TaskTemplate;
+      const start = await change({ entrypoint: own?.Command, command: own?.Args });
+      if (start)
+        await editContainer(swarm, fullName, (spec) => ({
+          ...spec,
+          Command: [...start.entrypoint],
+          Args: [...start.command],
+        }));
+    },
+    release: (_limit, services = servicesOf(session).map(({ fullName }) => fullName)) =>
+      releaseOn(session, services, homes),
+    hold: () => holdServices({ ...session, leftOut: notLoading(job, plan.survey) }),
+    discard: () => endTasks(plan, session),
+    unmount: (server, volume) => unmount(session, server, volume),
+    settle() {
+      const untouched = [...session.leftOut, ...tiedServices(plan).map(({ fullName }) => fullName)];
+      return constrainServices({ ...session, leftOut: new Set(untouched) }, false);
+    },
+  };
+}
+
+const hasLocalData = ({ places, job }: Plan, service: string): boolean =>
+  job.targets.some((one) => one.kind === 'load' && one.services.includes(service)) ||
+  places.some(
+    ({ entries, services, isShare }) => entries.length > 0 && !isShare && services.includes(service),
+  );
+
+/** Returns the services that keep their constraint: their own would let them start on a node without their data. */
+export const tiedServices = (plan: Plan): ServiceFacts[] =>
+  servicesOf(holdingSidecars(plan.job)).filter(
+    (one) => hasLocalData(plan, one.fullName) && membersFor(one, plan.placement.members).length > 1,
+  );
+
+function heldBack(stack: StackFacts, { addedVolumes }: Session): object {
+  const { services, volumes } = overlayOf(stack, addedVolumes);
+  const held = stack.services.map(({ name, fullName }) => [
+    name,
+    { ...services[name], ...holdInComposeFile(fullName) },
+  ]);
+  return { version: stack.version, services: Object.fromEntries(held), volumes };
+}
+
+/** With `--only`, no stack is deployed: that would update the other services, too. */
+async function mountAdded({ job }: Plan, { swarm }: Session): Promise<void> {
+  for (const [service, added] of addedVolumes(job.targets))
+    await editMounts(swarm, service, (mounts) => [
+      ...mounts.filter(({ Target }) => ![...added.values()].some((path) => path === Target)),
+      ...[...added].map(([Source, Target]) => ({ Type: 'volume' as const, Source, Target })),
+    ]);
+}
+
+type ContainerSpec = NonNullable<ServiceSpec['TaskTemplate']['ContainerSpec']>;
+type Mounts = NonNullable<ContainerSpec['Mounts']>;
+
+const editContainer = (
+  swarm: Session['swarm'],
+  service: string,
+  edit: (spec: ContainerSpec) => ContainerSpec,
+): Promise<unknown> =>
+  editService(swarm, service, ({ TaskTemplate: { ContainerSpec = {}, ...task }, ...spec }) => ({
+    ...spec,
+    TaskTemplate: { ...task, ContainerSpec: edit(ContainerSpec) },
+  }));
+
+const editMounts = (
+  swarm: Session['swarm'],
+  service: string,
+  edit: (mounts: Mounts) => Mounts,
+): Promise<unknown> =>
+  editContainer(swarm, service, (spec) => ({ ...spec, Mounts: edit(spec.Mounts ?? []) }));
+
+/** With `--only`, the services stay, and are held back. */
+async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm }: Session): Promise<void> {
+  const { services, nodes } = machines[0].engine;
+  const names = [...survey.scope.stopped];
+  for (const { ID, Spec } of await services.list()) {
+    // A killed restore may have left the task that reads the secrets for a tool.
+    const isReader =
+      Spec.TaskTemplate.ContainerSpec?.Image === swarm.imageOf('tools') &&
+      names.some((name) => Spec.Name.startsWith(name));
+    if (names.includes(Spec.Name) ? !job.only : isReader) await ignoreNotFound(services.remove(ID));
+  }
+  const isOwn = (label: string): boolean => names.map(startLabel).includes(label);
+  for (const { ID, Spec } of await nodes.list())
+    if (Object.keys(Spec.Labels ?? {}).some(isOwn))
+      await editMember(swarm, ID, ({ Labels = {}, ...spec }) => ({
+        ...spec,
+        Labels: Object.fromEntries(Object.entries(Labels).filter(([label]) => !isOwn(label))),
+      }));
+  for (const { Spec } of job.only ? await services.list() : [])
+    if (names.includes(Spec.Name)) {
+      await holdService(machines[0].engine, Spec);
+      // Tasks that an earlier restore has started have the constraint already, so Swarm sees no change.
+      await updateByForce(swarm, Spec.Name);
+    }
+  // An update that starts the new task first would never end the old one.
+  const stopTasks = async (machine: Machine): Promise<unknown[]> => {
+    const all = await listOfService(machine.engine);
+    const left = all.filter((one) => isDefined(one, job) && names.includes(serviceOf(one)) && isAlive(one));
+    if (job.only) await stopContainers(job, machine, left);
+    return left;
+  };
+  await waitUntil(
+    'the tasks to end',
+    async () => {
+      const left = (await Promise.all(machines.map(stopTasks))).flat();
+      return left.length === 0 ? { done: true } : { notYet: `${left.length} still run` };
+    },
+    TO_STOP,
+  );
+}
+
+/** An update alone could start the new task first, on the files that the old one has open. */
+async function unmount(session: Session, { fullName }: ServiceFacts, volume: string): Promise<void> {
+  const { swarm } = session;
+  const { name, engine } = homeOf(session, [fullName]);
+  await swarm.label(name, { [startLabel(fullName)]: 'no' });
+  const isDown = async () =>
+    (await listOfService(engine, fullName)).some(isAlive) ? { notYet: 'it still runs' } : { done: true };
+  await waitUntil(`${fullName} to shut down`, isDown, TO_STOP);
+  await editMounts(swarm, fullName, (mounts) => mounts.filter(({ Source }) => Source !== volume));
+  for (const { Id } of await listOfService(engine, fullName))
+    await ignoreNotFound(engine.containers.remove(Id));
+}

@@ -1,0 +1,101 @@
+// The user's own `docker compose` and `docker stack deploy`, with their files in their folder: as the restore runs them, and as people type them.
+import { dirname, relative } from 'node:path';
+import { findCompose } from '../../lab/compose-program.ts';
+import { engineEnvironment } from '../../lab/engine/connect.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import { environmentIn } from '../../project/compose/docker-environment.ts';
+import { programFrom, PROJECT } from '../../support/project.ts';
+import { runProgram } from '../../support/program/command.ts';
+import { commandLine } from '../../support/program/shell.ts';
+import { currentSignal } from '../../support/trace.ts';
+import { stackDeployOptions } from '../../lab/swarm/docker-cli.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Job } from '../plan/job.ts';
+
+export interface Deployed {
+  readonly job: Job;
+  /** The manager, or the only one. */
+  readonly machine: Machine;
+  readonly stack: StackFacts;
+}
+
+const folderOf = ({ project, files: [file = ''] }: StackFacts): string => project?.folder ?? dirname(file);
+
+/** JSON is YAML. Docker fills in variables here, too. */
+const asFile = (overlay: object): string => JSON.stringify(overlay).replaceAll('$', '$$$$');
+
+/** @param overlay one more compose file, as data, on the standard input */
+const run = (
+  { job, machine, stack }: Deployed,
+  [program = '', ...words]: readonly string[],
+  overlay?: object,
+): Promise<string> =>
+  runProgram(program, words, {
+    cwd: folderOf(stack),
+    extendEnv: false,
+    env: { ...environmentIn(folderOf(stack), job.env), ...engineEnvironment(machine.host) },
+    cancelSignal: currentSignal(),
+    ...(overlay && { input: asFile(overlay) }),
+  });
+
+/** @throws DrillError `command-failed` */
+export async function compose(deployed: Deployed, words: readonly string[], overlay?: object): Promise<void> {
+  await run(
+    deployed,
+    [...(await findCompose()), '--ansi', 'never', ...optionsOf(deployed, overlay), ...words],
+    overlay,
+  );
+}
+
+function optionsOf({ stack }: Deployed, overlay?: object): string[] {
+  const { options = [], foundFiles = [] } = stack.project ?? {};
+  return [...options, ...(overlay ? [...foundFiles, '-'] : []).flatMap((file) => ['--file', file])];
+}
+
+const deployWords = ({ name, files }: StackFacts, options: readonly string[]): string[] => [
+  ...['docker', 'stack', 'deploy', ...files.flatMap((file) => ['--compose-file', file])],
+  ...[...options, name],
+];
+
+/** @throws DrillError `command-missing` if this computer has no docker CLI */
+export const findDeployOptions = (): Promise<string[]> =>
+  stackDeployOptions({
+    exec: ([program = '', ...words]) =>
+      runProgram(program, words, {
+        hint: 'Install the docker CLI on this computer: the restore needs it to deploy the stacks.',
+      }),
+  });
+
+/** @throws DrillError `command-failed` */
+export async function deployStack(deployed: Deployed, overlay: object): Promise<void> {
+  await run(
+    deployed,
+    deployWords(deployed.stack, ['--compose-file', '-', ...(await findDeployOptions())]),
+    overlay,
+  );
+}
+
+/** Returns a line that works in any folder. It has no value of the drill's variables, and gets them from the drill. */
+function typed({ job, machine, stack }: Deployed, argv: readonly string[], overlay?: object): string {
+  const print = `${programFrom(PROJECT)} ${commandLine(['restore', relative(PROJECT, job.file), '--print-env'])}`;
+  const values =
+    Object.keys(job.env).length === 0
+      ? []
+      : [commandLine(['cd', PROJECT]), `values=$(${print})`, 'eval "$values"'];
+  const parts = new Set([
+    ...values,
+    commandLine(['cd', folderOf(stack)]),
+    machine.selector + commandLine(argv) + (overlay ? ` <<<${commandLine([asFile(overlay)])}` : ''),
+  ]);
+  return `(${[...parts].join(' && ')})`;
+}
+
+export const typedCompose = async (
+  deployed: Deployed,
+  words: readonly string[],
+  overlay?: object,
+): Promise<string> =>
+  typed(deployed, [...(await findCompose()), ...optionsOf(deployed, overlay), ...words], overlay);
+
+export const typedDeploy = (deployed: Deployed): string =>
+  typed(deployed, deployWords(deployed.stack, ['--with-registry-auth']));

@@ -1,0 +1,50 @@
+// Real machines as the code of a drill sees its nodes: this is why a restore and a drill fill, load and check with the same functions.
+import type { ImageFact, LabFacts } from '../../lab/lab.ts';
+import { Node } from '../../lab/swarm/node/node.ts';
+import { Swarm } from '../../lab/swarm/swarm.ts';
+import type { Helper } from './helper.ts';
+
+export class RealSwarm extends Swarm {
+  readonly #here = new Map<string, string>();
+  readonly #helpers: readonly Helper[];
+
+  /** @param helpers the first is on a manager, or on the only machine @param images those of the restore's own tools */
+  constructor(helpers: readonly Helper[], images: readonly ImageFact[]) {
+    const lab: LabFacts = { host: '', kind: 'engine', description: 'real machines', images, template: '' };
+    super(
+      lab,
+      helpers.map((helper, index) => nodeOf(helper, lab, index === 0 ? 'manager' : 'worker')),
+    );
+    this.#helpers = helpers;
+  }
+
+  /** Lets backup tools write straight into a volume or folder that this process finds at `directory`. */
+  reachDirectly(node: string, source: string, directory: string): void {
+    this.#here.set(`${node} ${source}`, directory);
+  }
+
+  override isThisMachine({ name }: Node): boolean {
+    return this.#helpers.some(
+      ({ machine }) => machine.name === name && machine.address.startsWith('unix://'),
+    );
+  }
+
+  override localDirectory({ name }: Node, source: string): string | undefined {
+    return this.#here.get(`${name} ${source}`);
+  }
+}
+
+/** What a drill runs on a node itself runs in the helper. */
+function nodeOf({ machine: { name, engine }, id }: Helper, lab: LabFacts, role: Node['role']): Node {
+  const spec = {
+    name,
+    role,
+    address: '',
+    network: '',
+    volume: '',
+    engineVersion: undefined,
+    labels: {},
+    script: '',
+  };
+  return new Node({ lab, spec, id, outer: engine }, engine);
+}
