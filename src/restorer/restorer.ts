@@ -2,7 +2,7 @@
 import type { CheckedNeed } from '../drill/conditions.ts';
 import { effectiveRto, recoveryLimit } from '../drill/rto.ts';
 import type { ProofRow } from '../model/disaster.ts';
-import type { Session } from '../pipeline/deploy/session.ts';
+import { hasNoApplication, type Session } from '../pipeline/deploy/session.ts';
 import type { OnArtifact } from '../pipeline/locate/find-stored.ts';
 import type { ReadDrill } from '../pipeline/plan/read-drill.ts';
 import { proveLost, restoreData, startOthers } from '../pipeline/restore/restore-stacks.ts';
@@ -24,6 +24,8 @@ import { withoutKnown } from '../pipeline/restore/swarm/swarm-contents.ts';
 import { type BroughtAlong, readBroughtAlong, storesOf } from '../pipeline/scripts/brought-along.ts';
 import type { StackFacts } from '../project/compose/facts.ts';
 import type { FoundBackup } from './found-backup.ts';
+import { provideClone } from './lab/lab-files.ts';
+import { restoreInLab, startWaiting } from './lab/restore-in-lab.ts';
 
 export interface Restorer {
   /** Checks the requirements that are specific to this restorer, before anything starts. */
@@ -52,25 +54,34 @@ interface RestoreResult {
 export const restorerOf = (read: ReadDrill): Restorer =>
   read.runbook ? byRunbook(read, read.runbook) : bySwarmDrill(read);
 
-const bySwarmDrill = ({ stacks, nodes, drill }: ReadDrill): Restorer => ({
+const bySwarmDrill = (read: ReadDrill): Restorer => ({
   check: async () => [],
-  needingValues: (swarm) => withoutKnown(stacks, swarm?.manifest.objects),
+  needingValues: (swarm) => withoutKnown(read.stacks, swarm?.manifest.objects),
   readBroughtAlong: async () => ({ files: [], values: {}, secrets: [] }),
   async prepare(session, found) {
     const { swarm } = session;
     const rows = await proveLost(session, found.stored);
+    if (isRestorable(read)) await provideClone(session);
     if (found.swarm) return [await dissolve(swarm, found.swarm), ...rows];
-    for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
+    for (const { name, labels } of read.nodes.nodes) await swarm.label(name, labels);
     return rows;
   },
-  async restore(session, found, { onArtifact, checksAtRest, beforeStart }) {
-    const limit = recoveryLimit(drill.rto);
-    const data = await restoreData(session, found, { onArtifact, checksAtRest, limit });
+  async restore(session, found, { beforeStart, ...hooks }) {
+    const limit = recoveryLimit(read.drill.rto);
+    if (isRestorable(read)) {
+      const { data, waiting } = await restoreInLab(read, session, found, { ...hooks, limit, beforeStart });
+      await startWaiting(session, waiting, limit);
+      return { data };
+    }
+    const data = await restoreData(session, found, { ...hooks, limit });
     await beforeStart?.(session);
     await startOthers(session, limit);
     return { data };
   },
 });
+
+/** `swarm-drill restore` needs an application. A dump alone is loaded into a server that the drill has made up. */
+const isRestorable = (read: ReadDrill): boolean => read.stacks.length > 0 && !hasNoApplication(read);
 
 const byRunbook = (
   { stacks, knownStacks, drill, base, env }: ReadDrill,

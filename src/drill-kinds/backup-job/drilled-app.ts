@@ -129,8 +129,8 @@ export class DrilledApp extends RunningApp {
   }
 
   /**
-   * Restores targets from the job's backup, as `swarm-drill restore --only` does: it stops the services that
-   * use them, replaces their data, and starts the services again. Targets that share a volume or a server are
+   * Restores targets from the job's backup, with `swarm-drill restore --only`: it stops the services that
+   * use them, sets their data aside, restores them, and starts the services again. Targets that share a volume or a server are
    * restored together. It first replaces destroyed nodes, and deploys the stacks again if they are gone.
    * @param targets default: all
    * @throws DrillError `usage` for an unknown name

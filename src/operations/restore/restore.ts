@@ -4,7 +4,7 @@ import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import { planState, restoreState, type WithManager } from '../../restorer/change/swarm-state.ts';
 import { findDeployOptions } from '../../restorer/deploy/users-docker.ts';
 import { requireAlone } from '../../restorer/machine/helper.ts';
-import { type Machine, openMachine } from '../../restorer/machine/machine.ts';
+import { type Machine, openMachine, subjectOf } from '../../restorer/machine/machine.ts';
 import type { Purpose } from '../../restorer/machine/record.ts';
 import { purposeOf } from '../../restorer/plan/archiving.ts';
 import type { Job } from '../../restorer/plan/job.ts';
@@ -145,12 +145,6 @@ async function announce(
   // After a kill at the very end, the same command must still work, and print the rollback.
   if (later.length === 0) await conclude();
 }
-
-const subjectOf = ({ stacks }: ReadDrill): string =>
-  stacks
-    .map(({ name }) => name)
-    .sort()
-    .join('.');
 
 const rowsOf = ({ plan }: Planned): Row[] => plan.sections.flatMap(({ rows }) => rows);
 

@@ -28,6 +28,8 @@ export interface AdaptOptions {
   readonly dropped: ReadonlyMap<string, readonly string[]>;
   readonly addedVolumes?: AddedVolumes | undefined;
   readonly reach?: Reach | undefined;
+  /** False if another compose file holds the services back. */
+  readonly holdsServices?: boolean;
 }
 
 export function adaptStack(stack: StackFacts, options: AdaptOptions) {
@@ -79,7 +81,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
       ...(mounted.length > 0 && { volumes: mounted }),
       deploy: {
         ...(startsEmpty && { replicas: 0 }),
-        placement: { constraints: [startConstraint(fullName)] },
+        ...(options.holdsServices !== false && { placement: { constraints: [startConstraint(fullName)] } }),
       },
     };
   }

@@ -1,20 +1,21 @@
 // Deploys the stacks of a drill from the user's own files, with every service held back until its data is there.
-import { dirname, posix } from 'node:path';
+import { dirname } from 'node:path';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import { execWithValues, redactValues } from '../backup/methods/stack/git-stack/values.ts';
+import { stackDeployOptions } from '../../lab/swarm/docker-cli.ts';
+import { editMember } from '../../lab/swarm/membership.ts';
+import { SERVICE_LABEL } from '../../lab/swarm/service/containers.ts';
+import { editService, updateByForce } from '../../lab/swarm/service/edit-service.ts';
+import { startLabel, withHold } from '../../lab/swarm/service/hold.ts';
+import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { DrillError, finding, reasonOf } from '../../support/errors.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
 import { commandLine } from '../../support/program/shell.ts';
-import { step, operatorCommand } from '../../support/trace.ts';
-import { stackDeployOptions } from '../../lab/swarm/docker-cli.ts';
-import { editMember } from '../../lab/swarm/membership.ts';
-import { editService, updateByForce } from '../../lab/swarm/service/edit-service.ts';
-import type { StackFacts } from '../../project/compose/facts.ts';
-import { servicesOf, type Session } from './session.ts';
-import { adaptStack } from './adapt.ts';
+import { operatorCommand, step } from '../../support/trace.ts';
+import { execWithValues, redactValues } from '../backup/methods/stack/git-stack/values.ts';
+import { type AdaptOptions, adaptStack } from './adapt.ts';
 import { copyToNode, createBindSources } from './host-files.ts';
-import { SERVICE_LABEL } from '../../lab/swarm/service/containers.ts';
-import { startLabel, withHold } from '../../lab/swarm/service/hold.ts';
+import { asComposeFile } from './overlay.ts';
+import { servicesOf, type Session } from './session.ts';
 
 /**
  * Deploys one stack after the other, in the order of the drill file: one may need a network of another.
@@ -22,36 +23,43 @@ import { startLabel, withHold } from '../../lab/swarm/service/hold.ts';
  * @throws DrillError `stack-refused` with the reason of `docker stack deploy`
  */
 export async function deployStacks(session: Session): Promise<string[]> {
-  const adapted = adaptStacks(session);
-  for (const [index, stack] of session.stacks.entries())
-    await deployStack(session, stack, adapted[index]?.overlay ?? {});
-  const edits = adapted.flatMap((one) => [...one.edits]);
-  await Promise.all(edits.map(([service, edit]) => editService(session.swarm, service, edit)));
-  return adapted.flatMap(({ differences }) => differences);
+  const { swarm, ofProject = [], restoredFiles: restored = [] } = session;
+  for (const stack of session.stacks) {
+    await Promise.all(swarm.nodes.map((node) => createBindSources(node, stack, { ofProject, restored })));
+    await deployStack(session, stack);
+  }
+  return describeStackChanges(session);
 }
 
-export function adaptStacks(session: Session) {
-  const { swarm, stacks, nodes, leftOut, addedVolumes, reach } = session;
-  return stacks.map((stack) =>
-    adaptStack(stack, { ...swarm.kernel, dropped: nodes.dropped, leftOut, addedVolumes, reach }),
-  );
-}
+const optionsOf = ({ swarm, nodes, leftOut, addedVolumes, reach }: Session): AdaptOptions => ({
+  ...swarm.kernel,
+  dropped: nodes.dropped,
+  leftOut,
+  addedVolumes,
+  reach,
+});
 
-async function deployStack(
-  { swarm, env, ofProject = [], restoredFiles: restored = [] }: Session,
-  stack: StackFacts,
-  overlay: object,
-): Promise<void> {
-  const manager = await swarm.manager();
+export const describeStackChanges = (session: Session): string[] =>
+  session.stacks.flatMap((stack) => adaptStack(stack, optionsOf(session)).differences);
+
+/**
+ * Deploys a stack with the changes that the lab needs.
+ * @param ofRestore one more compose file, as data, which holds the services back and adds volumes. Default: the lab does that
+ */
+export async function deployStack(session: Session, stack: StackFacts, ofRestore?: object): Promise<void> {
+  const { swarm, env } = session;
   const { name, files } = stack;
-  const own = posix.join('/run/swarm-drill', `${name}.json`);
-  // JSON is YAML. Docker fills in variables here, too.
-  const text = JSON.stringify(overlay).replaceAll('$', '$$$$');
-  await Promise.all([
-    copyToNode(manager, stack, { [own]: text }),
-    ...swarm.nodes.map((node) => createBindSources(node, stack, { ofProject, restored })),
-  ]);
-  const options = await stackDeployOptions(manager);
+  const { overlay, edits } = adaptStack(stack, {
+    ...optionsOf(session),
+    ...(ofRestore && { addedVolumes: undefined, holdsServices: false }),
+  });
+  const overlays = Object.fromEntries(
+    [overlay, ofRestore ?? []]
+      .flat()
+      .map((one, index) => [`/run/swarm-drill/${name}-${index}.json`, asComposeFile(one)]),
+  );
+  const manager = await swarm.manager();
+  const [options] = await Promise.all([stackDeployOptions(manager), copyToNode(manager, stack, overlays)]);
   const deploy = (paths: readonly string[], more: readonly string[] = []): string[] => [
     ...['docker', 'stack', 'deploy', ...more],
     ...[...paths.flatMap((path) => ['--compose-file', path]), name],
@@ -61,7 +69,10 @@ async function deployStack(
     async () => {
       try {
         const directory = dirname(files[0] ?? '/');
-        await execWithValues(manager, deploy([...files, own], options), { directory, env });
+        await execWithValues(manager, deploy([...files, ...Object.keys(overlays)], options), {
+          directory,
+          env,
+        });
       } catch (error) {
         if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
         const output = redactValues(env, error.output ?? '');
@@ -74,19 +85,20 @@ async function deployStack(
     },
     operatorCommand(manager, commandLine(deploy(files))),
   );
+  await Promise.all([...edits].map(([service, edit]) => editService(swarm, service, edit)));
 }
 
 /** Lets services start: those with data of their own on the node that has it, all others anywhere. */
 export async function releaseServices(session: Session, services = namesOf(session)): Promise<void> {
-  const { nodes, addedVolumes } = session;
-  const pinned = servicesOf(session).filter(
-    ({ fullName, mode, mounts }) =>
-      mode.startsWith('replicated') &&
-      (addedVolumes?.has(fullName) || mounts.some(({ kind }) => kind === 'volume' || kind === 'bind')),
-  );
-  const homes = new Map(pinned.map(({ fullName }) => [fullName, nodes.homes.get(fullName) ?? '']));
+  const pinned = servicesOf(session).filter((service) => isPinnedInLab(session, service));
+  const homes = new Map(pinned.map(({ fullName }) => [fullName, session.nodes.homes.get(fullName) ?? '']));
   await releaseOn(session, services, homes);
 }
+
+/** All storage of the lab is local, so a service that mounts anything stays on one node. */
+export const isPinnedInLab = ({ addedVolumes }: Session, { fullName, mode, mounts }: ServiceFacts): boolean =>
+  mode.startsWith('replicated') &&
+  (addedVolumes?.has(fullName) === true || mounts.some(({ kind }) => kind === 'volume' || kind === 'bind'));
 
 /** @param homes by full name, the only node on which a service may start */
 export async function releaseOn(

@@ -1,8 +1,8 @@
 // The two ways in which the services of a drill run: as stacks on a swarm, or as projects of `docker compose` on one node.
-import { adaptStacks, deployStacks, holdServices, releaseServices } from './deploy.ts';
+import { deployStacks, describeStackChanges, holdServices, releaseServices } from './deploy.ts';
 import { createExternals } from './externals.ts';
-import { projectDeployment } from './project/project-deployment.ts';
 import { orchestratorOf } from './orchestrator.ts';
+import { projectDeployment } from './project/project-deployment.ts';
 import type { Deployment, Session } from './session.ts';
 
 export const deploymentOf = (session: Session): Deployment =>
@@ -14,7 +14,7 @@ const stackDeployment = (session: Session): Deployment => ({
     await createExternals(session.swarm, lacking, values);
     return deployStacks(session);
   },
-  describeChanges: async () => adaptStacks(session).flatMap(({ differences }) => differences),
+  describeChanges: async () => describeStackChanges(session),
   // A swarm starts them by itself.
   release: (_limit, services) => releaseServices(session, services),
   hold: () => holdServices(session),

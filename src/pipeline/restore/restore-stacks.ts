@@ -98,7 +98,7 @@ async function hasFiles(
   return compared > 0 && differences.length === 0;
 }
 
-interface RestoreOptions {
+export interface RestoreOptions {
   readonly onArtifact: OnArtifact;
   /** What a TypeScript drill restores in addition to the stored backup. */
   readonly artifacts?: Artifacts;

@@ -1,10 +1,9 @@
-// Fills the empty restore targets with the code of a drill.
+// Fills the empty restore targets.
 import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
-import { isWithin } from '../../project/mounts/project.ts';
-import { restoreData } from '../../pipeline/restore/restore-stacks.ts';
+import { restoreData, type RestoreOptions } from '../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../pipeline/restore/restored-data.ts';
-import type { Seconds } from '../../support/clock.ts';
+import { isWithin } from '../../project/mounts/project.ts';
 import { step } from '../../support/trace.ts';
 import { addCommitted, claim } from '../aside/move-data.ts';
 import type { RealDeployment } from '../deploy/real-deployment.ts';
@@ -16,11 +15,13 @@ import type { MachinePlan, Plan } from '../plan/plan.ts';
 import { createPlaces } from './create-places.ts';
 import { type Destination, restoreFiles } from './restore-files.ts';
 
+export type FillingOptions = Pick<RestoreOptions, 'limit' | 'onArtifact' | 'hasDigests' | 'checksAtRest'>;
+
 export async function fill(
   plan: Plan,
   session: Session & { readonly swarm: RealSwarm },
   destinations: readonly Destination[],
-  limit: Seconds,
+  options: FillingOptions,
 ): Promise<RestoredData> {
   const { job } = plan;
   const { swarm } = session;
@@ -51,10 +52,7 @@ export async function fill(
   const remarks: string[] = [];
   const onRemark = (remark: string): void => void remarks.push(remark);
   const restored = await restoreData(session, job.found, {
-    limit,
-    onArtifact: ({ name, warnings = [] }) => remarks.push(...warnings.map((text) => `${name}: ${text}`)),
-    // They are for the evidence of drills.
-    hasDigests: false,
+    ...options,
     restoreFiles: (one) => restoreFiles({ job, session, destinations, onRemark }, one),
     beforeServers: (unfilled) =>
       create((place) => isInner(place) && !unfilled.some((outer) => isWithin(place.source, outer))),
@@ -67,15 +65,11 @@ export async function fill(
   return { ...restored, differences: [...remarks, ...restored.differences] };
 }
 
-/** As in the embedded lab, root lets the backup tool write by itself. */
+/** Where it can, the backup tool writes into a volume by itself. */
 async function reachDirectly({ machine, disks }: MachinePlan, swarm: RealSwarm): Promise<void> {
-  for (const [source, { isHere }] of disks) {
-    if (!isHere || source === ENGINE_DISK) continue;
-    const volume = source.startsWith('/') ? undefined : await machine.engine.volumes.inspect(source);
-    // Other volumes are mounted only while a container runs.
-    const isPlain = !volume || (volume.Driver === 'local' && volume.Options?.['device'] === undefined);
-    // With the slash, `find` follows a link to a folder.
-    if (isPlain) swarm.reachDirectly(machine.name, source, `${volume?.Mountpoint ?? source}/`);
+  for (const [source, disk] of disks) {
+    const directory = source === ENGINE_DISK ? undefined : await machine.directoryOf(source, disk);
+    if (directory !== undefined) swarm.reachDirectly(machine.name, source, directory);
   }
 }
 

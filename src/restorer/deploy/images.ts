@@ -7,7 +7,6 @@ import { currentSignal, step } from '../../support/trace.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { PlannedImage } from '../plan/images.ts';
 import { type Job, stackOf } from '../plan/job.ts';
-import { compose } from './users-docker.ts';
 import type { MachinePlan } from '../plan/plan.ts';
 
 /** @returns the names of the images of waiting services that the machine still lacks */
@@ -61,7 +60,7 @@ async function bring(job: Job, machine: Machine, images: readonly PlannedImage[]
   // Each may be built on one of the others.
   for (const one of images.filter(({ from }) => from === 'build'))
     await get([one], () =>
-      compose({ job, machine, stack: stackOf(one.service, job) }, ['build', one.service.name]),
+      job.files.compose({ job, machine, stack: stackOf(one.service, job) }, ['build', one.service.name]),
     );
   await Promise.all(images.map((one) => handOver(machine, one)));
 }

@@ -11,7 +11,6 @@ import type { Plan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
 import { createNetworks } from './networks.ts';
 import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
-import { compose } from './users-docker.ts';
 
 export function realProjects(plan: Plan, session: Session): RealDeployment {
   const { job, survey } = plan;
@@ -30,7 +29,7 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
         Object.assign((overlay.services[service.name] ??= { volumes: [] }), start);
     const isNeeded = Object.keys(overlay.services).length > 0;
     // Compose would also start a backup job that a service depends on.
-    await compose(
+    await job.files.compose(
       { job, machine, stack },
       ['up', '--no-deps', '--no-build', '--pull', 'never', ...words],
       isNeeded ? overlay : undefined,

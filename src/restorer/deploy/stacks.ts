@@ -1,4 +1,4 @@
-// Stacks on a real swarm. As in a drill, a constraint holds each service back until a label of its node says that the data is there.
+// Stacks on a swarm. A constraint holds each service back until a label of its node says that the data is there.
 import type { ServiceSpec } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
@@ -21,7 +21,6 @@ import { homesOf, membersFor } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isDefined } from '../plan/survey.ts';
 import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
-import { deployStack } from './users-docker.ts';
 import { isAlive } from '../../pipeline/deploy/containers.ts';
 
 /** A database may have a long `stop_grace_period`. */
@@ -31,14 +30,17 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
   const { job, placement } = plan;
   const [machine] = placement.machines;
   const { swarm } = session;
-  const homes = new Map([...homesOf(placement)].filter(([service]) => hasLocalData(plan, service)));
+  const isBound = (service: string): boolean =>
+    hasLocalData(plan, service) || placement.allowed.get(service)?.length === 1;
+  const homes = new Map([...homesOf(placement)].filter(([service]) => isBound(service)));
   return {
     async deploy(values) {
       if (job.only) return mountAdded(plan, session).then(() => []);
       const known = await listObjects(machine.engine);
       const lacking = values.filter(({ kind, name }) => !known[`${kind}s`].some((one) => one.name === name));
       await createExternals(swarm, withoutKnown(job.stacks, known), lacking);
-      for (const stack of job.stacks) await deployStack({ job, machine, stack }, heldBack(stack, session));
+      for (const stack of job.stacks)
+        await job.files.deployStack({ job, machine, stack }, heldBack(stack, session));
       return [];
     },
     describeChanges: async () => [],

@@ -2,27 +2,17 @@
 import { dirname, relative } from 'node:path';
 import { findCompose } from '../../lab/compose-program.ts';
 import { engineEnvironment } from '../../lab/engine/connect.ts';
-import type { StackFacts } from '../../project/compose/facts.ts';
+import { stackDeployOptions } from '../../lab/swarm/docker-cli.ts';
+import { asComposeFile } from '../../pipeline/deploy/overlay.ts';
 import { environmentIn } from '../../project/compose/docker-environment.ts';
-import { programFrom, PROJECT } from '../../support/project.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { commandLine } from '../../support/program/shell.ts';
+import { programFrom, PROJECT } from '../../support/project.ts';
 import { currentSignal } from '../../support/trace.ts';
-import { stackDeployOptions } from '../../lab/swarm/docker-cli.ts';
-import type { Machine } from '../machine/machine.ts';
-import type { Job } from '../plan/job.ts';
-
-export interface Deployed {
-  readonly job: Job;
-  /** The manager, or the only one. */
-  readonly machine: Machine;
-  readonly stack: StackFacts;
-}
+import type { ComposeFiles, Deployed } from './compose-files.ts';
 
 const folderOf = ({ project, files: [file = ''] }: StackFacts): string => project?.folder ?? dirname(file);
-
-/** JSON is YAML. Docker fills in variables here, too. */
-const asFile = (overlay: object): string => JSON.stringify(overlay).replaceAll('$', '$$$$');
 
 /** @param overlay one more compose file, as data, on the standard input */
 const run = (
@@ -35,11 +25,10 @@ const run = (
     extendEnv: false,
     env: { ...environmentIn(folderOf(stack), job.env), ...engineEnvironment(machine.host) },
     cancelSignal: currentSignal(),
-    ...(overlay && { input: asFile(overlay) }),
+    ...(overlay && { input: asComposeFile(overlay) }),
   });
 
-/** @throws DrillError `command-failed` */
-export async function compose(deployed: Deployed, words: readonly string[], overlay?: object): Promise<void> {
+async function compose(deployed: Deployed, words: readonly string[], overlay?: object): Promise<void> {
   await run(
     deployed,
     [...(await findCompose()), '--ansi', 'never', ...optionsOf(deployed, overlay), ...words],
@@ -66,14 +55,21 @@ export const findDeployOptions = (): Promise<string[]> =>
       }),
   });
 
-/** @throws DrillError `command-failed` */
-export async function deployStack(deployed: Deployed, overlay: object): Promise<void> {
+async function deployStack(deployed: Deployed, overlay: object): Promise<void> {
   await run(
     deployed,
     deployWords(deployed.stack, ['--compose-file', '-', ...(await findDeployOptions())]),
     overlay,
   );
 }
+
+export const AS_WRITTEN: ComposeFiles = {
+  hasLocalVolumes: false,
+  areProvidedFor: false,
+  constraintsOf: ({ constraints }) => constraints,
+  deployStack,
+  compose,
+};
 
 /** Returns a line that works in any folder. It has no value of the drill's variables, and gets them from the drill. */
 function typed({ job, machine, stack }: Deployed, argv: readonly string[], overlay?: object): string {
@@ -85,7 +81,7 @@ function typed({ job, machine, stack }: Deployed, argv: readonly string[], overl
   const parts = new Set([
     ...values,
     commandLine(['cd', folderOf(stack)]),
-    machine.selector + commandLine(argv) + (overlay ? ` <<<${commandLine([asFile(overlay)])}` : ''),
+    machine.selector + commandLine(argv) + (overlay ? ` <<<${commandLine([asComposeFile(overlay)])}` : ''),
   ]);
   return `(${[...parts].join(' && ')})`;
 }

@@ -18,6 +18,12 @@ import { once } from '../../support/once.ts';
 /** A plan needs only a shell and `find`: nobody has to wait for the build of the tools before being asked. */
 const SHELL: ImageRecipe = { ...toolsRecipe, registry: baseOf(toolsRecipe) };
 
+/** What the steps of a restore need of them. */
+export type ToolImages = Pick<
+  HelperImages,
+  'areNeeded' | 'shell' | 'provide' | 'copyFrom' | 'leave' | 'remove'
+>;
+
 export class HelperImages {
   /** Set while a restore is unfinished on the engine: its next attempt needs them. */
   areNeeded = false;
@@ -37,7 +43,7 @@ export class HelperImages {
   });
 
   /** Pulls or builds the tools, and these images. @throws DrillError `no-image` */
-  async provide(others: readonly ImageRecipe[]): Promise<ImageFact[]> {
+  async provide(others: readonly ImageRecipe[]): Promise<readonly ImageFact[]> {
     for (const recipe of others) this.#recipes.add(recipe);
     const facts: ImageFact[] = [];
     for (const recipe of this.#recipes) facts.push(await ensureImage(this.#engine, recipe, 'registry'));

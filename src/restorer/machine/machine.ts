@@ -1,16 +1,17 @@
-// A real Docker engine that a restore works on. All that it does there goes through the engine, so it needs neither root nor a shell there.
+// A Docker engine that a restore works on. All that it does there goes through the engine, so it needs neither root nor a shell there.
 import type { EngineInfo } from '../../lab/engine/api.ts';
 import { connect } from '../../lab/engine/connect.ts';
 import { currentContext, DEFAULT_ENGINE, isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
 import { openEndpoint } from '../../lab/engine/endpoint.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { howToReach } from '../../lab/engine/reach.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
 import { seconds } from '../../support/clock.ts';
 import { labFailure, reasonOf, usage } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { knowNames } from '../../support/redaction/names.ts';
 import { currentSignal } from '../../support/trace.ts';
-import { HelperImages } from './helper-images.ts';
+import { HelperImages, type ToolImages } from './helper-images.ts';
 
 /** On each container that a restore creates for itself, with the names of the projects or stacks. */
 export const RESTORE_LABEL = 'swarm-drill.restore';
@@ -31,7 +32,11 @@ export interface Machine extends AsyncDisposable {
   readonly info: EngineInfo;
   /** The names of the projects or stacks that are restored. */
   readonly subject: string;
-  readonly images: HelperImages;
+  readonly images: ToolImages;
+  /** Whether the docker CLI reads the compose files on the machine itself, and not on this computer. */
+  readonly hasOwnCli: boolean;
+  /** Returns where this process finds the files of a volume or directory; undefined if only a container can reach them. */
+  directoryOf(source: string, disk: { readonly isHere: boolean }): Promise<string | undefined>;
 }
 
 /**
@@ -71,12 +76,22 @@ export async function openMachine(named: string | undefined, subject: string): P
     info,
     subject,
     images: new HelperImages(engine),
+    hasOwnCli: false,
+    directoryOf: async (source, { isHere }) => (isHere ? findDirectory(engine, source) : undefined),
     [Symbol.asyncDispose]: async () => endpoint[Symbol.asyncDispose](),
   };
 }
 
+async function findDirectory(engine: Engine, source: string): Promise<string | undefined> {
+  const volume = source.startsWith('/') ? undefined : await engine.volumes.inspect(source);
+  // Other volumes are mounted only while a container runs.
+  const isPlain = !volume || (volume.Driver === 'local' && volume.Options?.['device'] === undefined);
+  // With the slash, `find` follows a link to a folder.
+  return isPlain ? `${volume?.Mountpoint ?? source}/` : undefined;
+}
+
 /** By this label, the next restore finds the containers that a killed one has left. */
-const withLabel = (engine: Engine, subject: string): Engine => ({
+export const withLabel = (engine: Engine, subject: string): Engine => ({
   ...engine,
   containers: {
     ...engine.containers,
@@ -91,3 +106,10 @@ const withLabel = (engine: Engine, subject: string): Engine => ({
 /** Returns the command as a person types it for this machine. */
 export const dockerOn = ({ selector }: Pick<Machine, 'selector'>, ...words: readonly string[]): string =>
   selector + commandLine(['docker', ...words]);
+
+/** Returns what a machine records the restore of these projects or stacks under. */
+export const subjectOf = ({ stacks }: { readonly stacks: readonly StackFacts[] }): string =>
+  stacks
+    .map(({ name }) => name)
+    .sort()
+    .join('.');

@@ -1,4 +1,4 @@
-// Real machines as the code of a drill sees its nodes: this is why a restore and a drill fill, load and check with the same functions.
+// The machines of a restore as the loaders and the checks see them.
 import type { ImageFact, LabFacts } from '../../lab/lab.ts';
 import { Node } from '../../lab/swarm/node/node.ts';
 import { Swarm } from '../../lab/swarm/swarm.ts';

@@ -19,7 +19,7 @@ export async function inspectBackups(job: Job): Promise<Row[]> {
     } catch (error) {
       rows.push(
         error instanceof DrillError && ['usage', 'stray-timeline'].includes(error.code)
-          ? stop(target.name, error.message, error.hint)
+          ? { ...stop(target.name, error.message, error.hint), cause: error }
           : note(
               target.name,
               `its timelines can't be checked before the restore: ${reasonOf(error)}`,

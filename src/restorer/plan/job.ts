@@ -6,6 +6,8 @@ import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { isFromBackup, type Target } from '../../project/drill-file/targets.ts';
 import { formatDate } from '../../sources/wording.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
+import type { ComposeFiles } from '../deploy/compose-files.ts';
+import { AS_WRITTEN } from '../deploy/users-docker.ts';
 import type { FoundBackup } from '../found-backup.ts';
 import type { Purpose } from '../machine/record.ts';
 import { listNeeded } from './needed.ts';
@@ -15,6 +17,9 @@ export interface Job extends ReadDrill {
   /** Of the drill. */
   readonly name: string;
   readonly found: FoundBackup;
+  readonly files: ComposeFiles;
+  /** Whether secrets and variables may have the test values of the drill file. */
+  readonly acceptsTestValues: boolean;
   /** Files and folders of this computer that the restore reads while it runs. */
   readonly needed: readonly string[];
   /** Services that wait as those of `leave-out` do, although the drill runs them: by full name, why. */
@@ -48,6 +53,8 @@ export const jobOf = async (
   ...read,
   name,
   found,
+  files: AS_WRITTEN,
+  acceptsTestValues: false,
   needed: await listNeeded(read, found, reports),
   sidecars: await findSidecars(read, found),
   setsAside: false,

@@ -55,9 +55,13 @@ export async function placeInSwarm(
     if (!byId.has(NodeID) && members.some((one) => one.ID === NodeID && isReady(one)))
       byId.set(NodeID, machine);
   }
+  const asDeployed = (service: ServiceFacts): ServiceFacts => ({
+    ...service,
+    constraints: [...job.files.constraintsOf(service)],
+  });
   const candidatesOf = (service: ServiceFacts): Machine[] =>
     [...byId]
-      .filter(([id]) => membersFor(service, members).some(({ ID }) => ID === id))
+      .filter(([id]) => membersFor(asDeployed(service), members).some(({ ID }) => ID === id))
       .map(([, machine]) => machine);
   const running = await listRunning(manager);
   const allowed = new Map<string, Machine[]>();

@@ -181,6 +181,7 @@ function placeOf(
   existing?: VolumeInspection,
 ): Place | undefined {
   const { stacks, found, providers = [] } = job;
+  const { hasLocalVolumes } = job.files;
   const { role } = uses.find((use) => use.role !== undefined) ?? {};
   const common = {
     entries: uses.flatMap(({ entries = [] }) => entries),
@@ -200,25 +201,38 @@ function placeOf(
   }
   const defined = definitionOf(source, stacks);
   const wanted = defined ?? definitionOf(source, providers) ?? { Name: source, Driver: 'local' };
-  const volume = existing
-    ? { ...wanted, Driver: existing.Driver, DriverOpts: existing.Options ?? {} }
-    : wanted;
-  const { type, device, o = '' } = volume.DriverOpts ?? {};
-  if (type === 'tmpfs') return undefined;
-  const folder = volume.Driver === 'local' && /\br?bind\b/.test(o) ? device : undefined;
-  const isShare = folder === undefined && (volume.Driver !== 'local' || device !== undefined);
-  const isOwn = defined !== undefined && !isShare && folder === undefined;
+  const volume =
+    existing && !hasLocalVolumes
+      ? { ...wanted, Driver: existing.Driver, DriverOpts: existing.Options ?? {} }
+      : wanted;
+  if (volume.DriverOpts?.['type'] === 'tmpfs') return undefined;
+  const folder = boundFolderOf(volume);
+  const isOwn = defined !== undefined && !isSharedVolume(volume) && folder === undefined;
   const hasNoEntry = found.missingEntries.some(({ name, stack }) =>
     stack.volumes.some((one) => one.name === name && one.fullName === source),
   );
   return {
     ...common,
-    source: folder === undefined ? source : posix.resolve('/', folder),
+    source: folder === undefined || hasLocalVolumes ? source : posix.resolve('/', folder),
     role: role ?? (isOwn && !hasNoEntry && !job.only ? 'data' : 'other'),
-    volume,
-    isShare,
+    volume: hasLocalVolumes ? { ...volume, Driver: 'local', DriverOpts: {} } : volume,
+    isShare: isSharedVolume(volume),
     isRedefined: defined !== undefined && locationOf(defined) !== locationOf(volume),
   };
+}
+
+const boundFolderOf = ({ Driver, DriverOpts: { device, o = '' } = {} }: VolumeSpec): string | undefined =>
+  Driver === 'local' && /\br?bind\b/.test(o) ? device : undefined;
+
+const isSharedVolume = (volume: VolumeSpec): boolean =>
+  boundFolderOf(volume) === undefined &&
+  volume.DriverOpts?.['type'] !== 'tmpfs' &&
+  (volume.Driver !== 'local' || volume.DriverOpts?.['device'] !== undefined);
+
+/** Whether the compose files define a volume whose data a restore never sets aside. @param source its full name */
+export function isShare(source: string, stacks: readonly StackFacts[]): boolean {
+  const defined = definitionOf(source, stacks);
+  return defined !== undefined && isSharedVolume(defined);
 }
 
 const locationOf = ({ Driver = '', DriverOpts }: VolumeSpec): string =>

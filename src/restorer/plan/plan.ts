@@ -186,13 +186,13 @@ async function planMachine(
       place.role !== 'data' && !job.only && !seen.places.some(({ source }) => isWithin(place.source, source)),
   );
   const [images, disks, ports, requirements, ofOthers] = await Promise.all([
-    planImages(job, machine, services, waiting),
+    job.files.areProvidedFor ? [] : planImages(job, machine, services, waiting),
     findDisks(machine, [
       ENGINE_DISK,
       ...seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),
     ]),
     judgePorts(seen, services),
-    judgeRequirements(job, machine, services),
+    job.files.areProvidedFor ? [] : judgeRequirements(job, machine, services),
     Promise.all(others.map((place) => describeOther(machine, place))),
   ]);
   const ofData = isGuess

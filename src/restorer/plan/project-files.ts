@@ -18,7 +18,8 @@ export const filesToPutBack = ({ stacks }: Job, places: readonly Place[]): Backe
 
 export function judgeProjectFiles(job: Job, places: readonly Place[], machine: Machine): Row[] {
   const files = filesToPutBack(job, places);
-  if (files.length === 0) return [];
+  // A file that differs on such a machine stops the restore when it is put back.
+  if (files.length === 0 || machine.hasOwnCli) return [];
   if (!machine.address.startsWith('unix:') && machine.selector !== '')
     return [
       stop(

@@ -36,9 +36,9 @@ export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap
     ];
   return [...Map.groupBy(open, ({ source }) => disks.get(source)?.device).values()].map((same, _, all) => {
     const [first] = same as [SeenPlace];
-    const stored = found.stored.filter(({ target }) =>
-      same.some(({ entries }) => entries.includes(target.name)),
-    );
+    const stored = found.stored
+      .filter(({ target }) => same.some(({ entries }) => entries.includes(target.name)))
+      .map(({ target, item, part }) => ({ target, item: part?.item ?? item }));
     const plain = stored.filter(({ target, item }) => target.kind === 'files' && item.kind === 'directory');
     const least = sum(plain.map(({ item }) => item.bytes));
     const likely =

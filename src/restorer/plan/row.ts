@@ -8,6 +8,8 @@ export interface Row {
   readonly detail: string;
   /** What to do about it. */
   readonly fix?: string | undefined;
+  /** The error behind a refusal, if it has a code of its own. */
+  readonly cause?: DrillError;
 }
 
 const rowOf =

@@ -74,7 +74,7 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       'Add them to `env:` in the drill file, or the services get empty values.',
     ),
     ...(await judgeVariables(job)),
-    ...findImpossible(job, places),
+    ...(job.files.areProvidedFor ? [] : findImpossible(job, places)),
   ].filter(({ detail }) => detail !== '');
 }
 

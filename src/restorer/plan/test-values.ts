@@ -15,7 +15,7 @@ export async function judgeTestValues(job: Job, manager?: Machine): Promise<Row[
   // `validate` does not read the swarm file, which may have the secret.
   const isUnknown = namedIn(drill) !== undefined && !found.swarm;
   // `--only` creates no secret, and a Compose project with an external one is refused anyway.
-  if (isUnknown || only || !orchestratorOf(job).storesSecrets) return [];
+  if (job.acceptsTestValues || isUnknown || only || !orchestratorOf(job).storesSecrets) return [];
   const existing = manager && (await listObjects(manager.engine));
   return listExternalValues(withoutKnown(withoutKnown(job.stacks, found.swarm?.manifest.objects), existing))
     .filter(({ kind, name }) => 'value' in (drill[`${kind}s`]?.[name] ?? {}))

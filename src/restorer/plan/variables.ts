@@ -13,7 +13,7 @@ import { decodeLoosely } from '../../support/decode-text.ts';
 export const DRILL_VARIABLES = 'variables from the drill';
 
 export async function judgeVariables(job: Job): Promise<Row[]> {
-  if (Object.keys(job.env).length === 0) return [];
+  if (job.acceptsTestValues || Object.keys(job.env).length === 0) return [];
   const compared = await Promise.all(
     job.stacks.map(async (stack) => compareWithDotenv(job, stack, await findUsed(job, stack))),
   );

@@ -28,6 +28,7 @@ const VARIABLES: Readonly<Record<string, string>> = {
   ADDRESS: 'IP address of the manager on which you type',
   LOST: 'host names of the lost nodes, separated by spaces',
   ROLE: 'manager or worker: the role of the lost node',
+  ASIDE: 'a directory outside of the share with space for its data',
   LAST_GOOD: 'name or UTC date of the last good backup, e.g. 2026-12-20',
 };
 
@@ -91,9 +92,7 @@ export class Commands {
         ? demote
         : []),
       'docker node rm --force $LOST',
-      ...services.map((name) =>
-        commandLine(['docker', 'service', 'update', '-d', '--constraint-add', startConstraint(name), name]),
-      ),
+      ...services.map(holdLine),
     ]);
   }
 
@@ -142,6 +141,24 @@ export class Commands {
     const before = fields['starts-empty'] ? 'Start the services without data. ' : '';
     const after = fields['starts-after'] ? ' Then start the services.' : '';
     return this.#typed(`${before}Follow your runbook ${relative(PROJECT, file)}.${after}`, []);
+  }
+
+  /** @param shares full names of volumes @param users full names of the services that mount them */
+  vacate(shares: readonly string[], users: readonly string[]): StepOptions {
+    const { hasNodes } = orchestratorOf(this.#layout);
+    const lines = shares.flatMap((name) => {
+      const running = commandLine(['docker', 'ps', '--quiet', '--filter', `volume=${name}`]);
+      const move = `${commandLine(['docker', 'run', '--rm', '--volume', `${name}:/share`])} --volume "\${ASIDE:?}":/aside ${commandLine(['debian:stable-slim', 'sh', '-c', MOVE_AWAY, name])}`;
+      // With a name that it does not know, Docker would create a local volume.
+      return [
+        `${running} | xargs -r docker stop`,
+        `${commandLine(['docker', 'volume', 'inspect', name])} >/dev/null && ${move}`,
+      ];
+    });
+    return this.#typed(
+      `A restore does not replace data on a share, since other hosts may use it. Stop all that uses ${shares.join(' and ')}, and move the data away.${hasNodes ? ' If this manager does not know the volume, type the lines that name it on a node that does.' : ''}`,
+      [...(hasNodes ? users.map(holdLine) : []), ...lines],
+    );
   }
 
   restoreOnly(targets: readonly string[]): StepOptions {
@@ -205,7 +222,12 @@ export class Commands {
   #dockerOn = (node: PlannedNode): string => `docker -H ${this.#addressOf(node)}`;
 
   #restoreLine(options: readonly string[]): string {
-    return [RESTORE, ...options, ...this.#named.map((node) => `--node ${this.#addressOf(node)}`)].join(' ');
+    return [
+      RESTORE,
+      ...options,
+      '--replace-production',
+      ...this.#named.map((node) => `--node ${this.#addressOf(node)}`),
+    ].join(' ');
   }
 
   #joinLines(nodes: readonly PlannedNode[]): string[] {
@@ -255,6 +277,13 @@ export class Commands {
     return first ? `a new ${describeNode(first, layout)}` : 'a manager that runs';
   }
 }
+
+/** For a container with the share at /share. $0 is the name of the volume. */
+export const MOVE_AWAY =
+  'to=$(mktemp -d "/aside/$0.XXXXXX") && cp -a /share/. "$to" && find /share -mindepth 1 -delete';
+
+const holdLine = (service: string): string =>
+  commandLine(['docker', 'service', 'update', '-d', '--constraint-add', startConstraint(service), service]);
 
 const AWAIT_LEADER = 'until docker node ls; do sleep 2; done';
 const AFTER_RESTORE = 'Confirm the plan, and then follow the list "Left to do".';

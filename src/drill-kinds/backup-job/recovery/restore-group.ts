@@ -1,31 +1,26 @@
-// Restores some targets with the code of `swarm-drill restore --only`, on nodes that have other data.
+// Restores some targets with `swarm-drill restore --only --set-aside`, on nodes that have other data.
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
 import { recoveryLimit } from '../../../drill/rto.ts';
-import { emptyVolume } from '../../../lab/containers/empty-volume.ts';
-import { isBindMount } from '../../../lab/containers/volume.ts';
 import { deploymentOf } from '../../../pipeline/deploy/deployment.ts';
-import { emptyMount } from '../../../pipeline/deploy/empty-mount.ts';
 import type { ReadValue } from '../../../pipeline/deploy/externals.ts';
-import { createBindSources } from '../../../pipeline/deploy/host-files.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
-import { restoreData, startOthers } from '../../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
 import { selectData } from '../../../pipeline/verify/baseline/job/data-set.ts';
 import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
-import { locateCopies } from '../../../pipeline/verify/baseline/stack/locate-mount.ts';
 import {
   isRunning,
   type StackContainer,
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
-import { findAffected, findUntouched } from '../../../project/drill-file/affected-services.ts';
 import { sessionOn } from '../../../restorer/found-backup.ts';
+import { restoreInLab, startWaiting } from '../../../restorer/lab/restore-in-lab.ts';
 import { step, withoutFacts } from '../../../support/trace.ts';
 import type { TargetGroup } from '../layout.ts';
 import type { TakenBackup } from '../take-backup.ts';
 import type { Commands } from './commands.ts';
-import { deployAgain, existingDeployment } from './existing-deployment.ts';
+import { deployAgain } from './deploy-again.ts';
 import { nameLostData, readBeforeStart } from './restore-all.ts';
+import { vacateShares } from './vacate-shares.ts';
 
 /** Targets that were restored on a swarm that has other data. */
 export interface RestoredGroup {
@@ -69,6 +64,7 @@ export async function restoreGroup(
     isRedeployed && files.mounts.length > 0
       ? await context.recorder.pause('read the files that have survived', () => readSnapshot(session, files))
       : undefined;
+  await vacateShares(session, group, commands);
   const restored =
     group.names.length === 0
       ? NOTHING
@@ -102,62 +98,28 @@ async function replaceData(
   group: TargetGroup,
   { backup, containers, recorder }: Context,
 ): Promise<Omit<RestoredGroup, 'group'>> {
-  const stored = backup.found.stored.filter(({ target }) => group.targets.includes(target.name));
-  const session = narrow(whole, { ...backup, found: { ...backup.found, stored } }, group, containers);
-  await step('stop the services that use the data', () => deploymentOf(session).hold());
-  await step('remove the damaged data', () => empty(session, group));
+  const { read, found } = backup;
+  const session = sessionOn(read, { swarm: whole.swarm, found });
   const limit = recoveryLimit();
-  const { onArtifact } = recorder;
-  const data = await restoreData(
+  let snapshot = NOTHING.snapshot;
+  const { data, waiting } = await restoreInLab(read, session, found, {
+    only: new Set(group.targets),
+    limit,
+    onArtifact: recorder.onArtifact,
+    checksAtRest: false,
+    async beforeStart(restored) {
+      const targets = read.targets.filter(({ name }) => group.targets.includes(name));
+      const selected = selectData(backup.data, group, true);
+      snapshot = await readBeforeStart(restored, selected, { targets, recorder, only: group.servers });
+    },
+  }).catch((error: unknown) => {
+    throw nameLostData(error, found);
+  });
+  const ran = containers.filter(isRunning).map(({ service }) => service.fullName);
+  await startWaiting(
     session,
-    { stored, externals: [], swarm: undefined },
-    { onArtifact, checksAtRest: false, limit },
-  ).catch((error: unknown) => {
-    throw nameLostData(error, backup.found);
-  });
-  const targets = stored.map(({ target }) => target);
-  const snapshot = await readBeforeStart(session, selectData(backup.data, group, true), {
-    targets,
-    recorder,
-    only: group.servers,
-  });
-  await startOthers(session, limit);
-  return { data, snapshot };
-}
-
-/** Returns the session with only the services that the restore stops. */
-function narrow(
-  session: Session,
-  { read, found }: TakenBackup,
-  { mounts }: TargetGroup,
-  containers: readonly StackContainer[],
-): Session {
-  const { swarm, stacks } = session;
-  // The targets of the backup refer to the same services as these stacks.
-  const restore = { stacks, targets: found.stored.map(({ target }) => target) };
-  const affected = findAffected({
-    ...restore,
-    filled: mounts.map(({ source, place }) => ({ source, services: [place.service.fullName] })),
-    reusesContainers: orchestratorOf(session).reusesContainers,
-  });
-  const ran = new Set(containers.filter(isRunning).map(({ service }) => service.fullName));
-  const leftOut = new Set([...session.leftOut, ...findUntouched(restore, affected, ran)]);
-  const narrowed = { ...sessionOn(read, { swarm, found }), leftOut };
-  return { ...narrowed, deployment: existingDeployment(narrowed, affected) };
-}
-
-async function empty(session: Session, { mounts }: TargetGroup): Promise<void> {
-  const { swarm, stacks, ofProject = [], restoredFiles: restored = [] } = session;
-  // The stopped containers of a Compose project must stay, and Docker won't remove their volumes. These are
-  // emptied instead.
-  for (const copy of await locateCopies(session, mounts))
-    await (orchestratorOf(session).reusesContainers && !isBindMount(copy)
-      ? emptyVolume(copy)
-      : emptyMount(copy));
-  // Copy the project's own files into the emptied directories again. Other directories stay as they are.
-  const inside = ofProject.filter(({ path }) =>
-    mounts.some(({ source }) => `${path}/`.startsWith(`${source}/`)),
+    waiting.filter((name) => ran.includes(name)),
+    limit,
   );
-  for (const node of swarm.nodes)
-    for (const stack of stacks) await createBindSources(node, stack, { ofProject: inside, restored });
+  return { data, snapshot };
 }

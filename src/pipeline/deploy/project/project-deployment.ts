@@ -20,13 +20,13 @@ import { startServices } from './start-services.ts';
 export const projectDeployment = (session: Session): Deployment => ({
   async deploy(values) {
     const node = nodeOfProjects(session.swarm);
-    const facts = await readNode(node);
-    await Promise.all([putValues(node, values), createVolumes(session)]);
-    const differences: string[] = [];
-    for (const stack of session.stacks)
-      differences.push(
-        ...(await step(`prepare the project ${stack.name}`, () => prepareProject(session, stack, facts))),
-      );
+    const { stacks, ofProject = [], restoredFiles: restored = [] } = session;
+    const [differences] = await Promise.all([prepareProjects(session, values), createVolumes(session)]);
+    for (const stack of stacks)
+      await Promise.all([
+        createBindSources(node, stack, { ofProject, restored }),
+        copyObjectFiles(node, stack),
+      ]);
     for (const Name of externalNetworksOf(session.stacks))
       await node.engine.networks.create({ Name, Driver: 'bridge' });
     return differences;
@@ -78,22 +78,26 @@ async function putValues(node: Node, values: readonly ReadValue[]): Promise<void
   await node.exec(['chmod', '444', ...values.map(({ name }) => valuePathOf(name))]);
 }
 
-async function prepareProject(session: Session, stack: StackFacts, facts: NodeFacts): Promise<string[]> {
-  const { swarm, ofProject = [], restoredFiles = [] } = session;
-  const node = nodeOfProjects(swarm);
-  const { config, differences } = adaptProject(stack, { ...session, node: facts });
-  const files = [...stack.secrets, ...stack.configs].flatMap(({ file }) => file ?? []);
-  const [unknown, built] = await Promise.all([
-    writeAccepted(session, stack, config),
-    buildImages(session, stack),
-    createBindSources(node, stack, { ofProject, restored: restoredFiles }),
-    // Their owner on this machine means nothing on the node.
-    copyFiles(
-      node,
-      files.map((path) => ({ path, from: hereOf(stack, path), mode: 0o444 })),
-    ),
-  ]);
-  return [...differences, ...unknown, ...built];
+/** Gives the node the compose files as the lab needs them, and the images to be built. @returns what is not as in the user's files */
+export async function prepareProjects(session: Session, values: readonly ReadValue[]): Promise<string[]> {
+  const node = nodeOfProjects(session.swarm);
+  const [facts] = await Promise.all([readNode(node), putValues(node, values)]);
+  const all: string[] = [];
+  for (const stack of session.stacks) {
+    const { config, differences } = adaptProject(stack, { ...session, node: facts });
+    const [unknown, built] = await step(`prepare the project ${stack.name}`, () =>
+      Promise.all([writeAccepted(session, stack, config), buildImages(session, stack)]),
+    );
+    all.push(...differences, ...unknown, ...built);
+  }
+  return all;
+}
+
+/** Copies the files of secrets and configs. Their owner on this machine means nothing on the node. */
+export async function copyObjectFiles(node: Node, stack: StackFacts): Promise<void> {
+  const paths = [...stack.secrets, ...stack.configs].flatMap(({ file }) => file ?? []);
+  const files = paths.map((path) => ({ path, from: hereOf(stack, path), mode: 0o444 }));
+  if (files.length > 0) await copyFiles(node, files);
 }
 
 /**

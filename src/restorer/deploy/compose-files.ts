@@ -1,0 +1,23 @@
+// The compose files as a restore deploys them. On a real machine they are as the user wrote them; a lab has to change them.
+import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Job } from '../plan/job.ts';
+
+export interface Deployed {
+  readonly job: Job;
+  /** The manager, or the only one. */
+  readonly machine: Machine;
+  readonly stack: StackFacts;
+}
+
+export interface ComposeFiles {
+  /** Whether each volume is a plain local one, whatever its definition says. A share is still treated as one. */
+  readonly hasLocalVolumes: boolean;
+  /** Whether the machines are known to have all that the files need: images, devices, plugins and the like. */
+  readonly areProvidedFor: boolean;
+  constraintsOf(service: ServiceFacts): readonly string[];
+  /** Runs `docker stack deploy`. @param overlay one more compose file, as data */
+  deployStack(deployed: Deployed, overlay: object): Promise<void>;
+  /** Runs `docker compose`. @throws DrillError `command-failed` */
+  compose(deployed: Deployed, words: readonly string[], overlay?: object): Promise<void>;
+}
