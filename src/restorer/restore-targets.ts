@@ -26,12 +26,12 @@ import { Helper } from './machine/helper.ts';
 import { RealSwarm } from './machine/real-swarm.ts';
 import { newRecord, type Stopped } from './machine/record.ts';
 import { purposeOf } from './plan/archiving.ts';
-import { holdingSidecars, type Job } from './plan/job.ts';
+import { holdingSidecars, type RestoreRequest } from './plan/request.ts';
 import { providedNetworks } from './plan/networks.ts';
 import { judgeUse } from './plan/obstacles-containers.ts';
 import { judgePlaces } from './plan/obstacles-targets.ts';
 import { homesOf } from './plan/placement.ts';
-import type { Plan } from './plan/plan.ts';
+import type { RestorePlan } from './plan/plan.ts';
 import { requireNoStop } from './plan/row.ts';
 import { narrow } from './plan/scope.ts';
 import { type SeenMachine, takeSurvey } from './plan/survey.ts';
@@ -59,9 +59,9 @@ interface Options extends FillingOptions {
 
 export interface RestoredTargets {
   /** As the machines were just before the first change. */
-  readonly plan: Plan;
+  readonly plan: RestorePlan;
   /** With only the targets and services that `--only` selects. */
-  readonly job: Job;
+  readonly request: RestoreRequest;
   readonly session: Session;
   readonly deployment: RealDeployment;
   readonly data: RestoredData;
@@ -80,15 +80,15 @@ export interface RestoredTargets {
  * @throws DrillError `refused` and `busy`, before it has touched data
  */
 export async function restoreTargets(
-  agreed: Plan,
+  agreed: RestorePlan,
   progress: RestoreProgress,
   { reports, onRollback, ...options }: Options,
 ): Promise<RestoredTargets> {
-  const { job } = agreed;
+  const { request } = agreed;
   const { helpers } = progress;
   const [images, ...missingImages] = await Promise.all([
     step('get the tools', () => bringTools(agreed)),
-    ...agreed.machines.map((one) => bringImages(job, one)),
+    ...agreed.machines.map((one) => bringImages(request, one)),
   ]);
   const { reference } = images.find(({ role }) => role === 'tools') as ImageFact;
   for (const machine of agreed.placement.machines) helpers.push(await Helper.start(machine, reference));
@@ -108,13 +108,13 @@ export async function restoreTargets(
   const ran = helpers
     .flatMap(({ record }) => record.attempts.slice(pending.flat().length > 0 ? -1 : 0))
     .flatMap(({ containers }) => containers.flatMap((one) => (one.ran ? one.service : [])));
-  const plan = { ...whole, job: narrow(job, whole.survey.scope, new Set(ran)) };
+  const plan = { ...whole, request: narrow(request, whole.survey.scope, new Set(ran)) };
   const swarm = new RealSwarm(helpers, images);
   const { session, deployment } = openSession(whole, plan, swarm);
   const complete = await makeWay(whole, helpers, deployment);
 
   await putBackFiles(plan);
-  await createNetworks(plan, providedNetworks(plan.job));
+  await createNetworks(plan, providedNetworks(plan.request));
   progress.loading = deployment;
   const destinations = helpers.map((helper, index) => ({
     helper,
@@ -144,7 +144,7 @@ export async function restoreTargets(
       .map((source) => `${source} is still incomplete after an earlier attempt: restore it, too`),
   ];
   const seconds = monotonic() - began;
-  return { plan: whole, job: plan.job, session, deployment, data, remarks, missingImages, seconds };
+  return { plan: whole, request: plan.request, session, deployment, data, remarks, missingImages, seconds };
 }
 
 /** Records a finished restore as such. Until then, the next run is another attempt. */
@@ -170,46 +170,46 @@ async function restartWriters(helper: Helper, { machine, strangers }: SeenMachin
 
 /** The loaders call an image by one name on all nodes, so the others get those of the first machine. */
 async function bringTools({
-  job,
+  request,
   placement: {
     machines: [first, ...others],
   },
-}: Plan): Promise<readonly ImageFact[]> {
-  const recipes = helpersOf(job.targets);
+}: RestorePlan): Promise<readonly ImageFact[]> {
+  const recipes = helpersOf(request.targets);
   const images = await first.images.provide(recipes);
   await Promise.all(others.map((machine) => machine.images.copyFrom(first.engine, recipes, images)));
   return images;
 }
 
 /** The question may have waited for hours, and a plugin shows the data of a volume only once that exists. */
-async function lookAgain(plan: Plan): Promise<Plan> {
-  const { job, places, placement } = plan;
+async function lookAgain(plan: RestorePlan): Promise<RestorePlan> {
+  const { request, places, placement } = plan;
   for (const seen of plan.survey.machines)
     for (const place of seen.places) if (place.isShare) await createVolume(seen.machine, place);
-  const survey = await takeSurvey(job, places, placement);
+  const survey = await takeSurvey(request, places, placement);
   const rows = [
-    ...(await judgeTestValues(job, placement.machines[0])),
-    ...(await judgeUse(job, survey, placement)),
-    ...survey.machines.flatMap((seen) => judgePlaces(job, seen)),
+    ...(await judgeTestValues(request, placement.machines[0])),
+    ...(await judgeUse(request, survey, placement)),
+    ...survey.machines.flatMap((seen) => judgePlaces(request, seen)),
   ];
   requireNoStop(rows, 'No data was changed.');
-  return { ...plan, job: { ...job, purpose: purposeOf(plan) }, survey };
+  return { ...plan, request: { ...request, purpose: purposeOf(plan) }, survey };
 }
 
 /** @param plan `whole`, narrowed to what `--only` selects */
 function openSession(
-  whole: Plan,
-  plan: Plan,
+  whole: RestorePlan,
+  plan: RestorePlan,
   swarm: RealSwarm,
 ): { session: Session; deployment: RealDeployment } {
-  const { job, placement } = plan;
+  const { request, placement } = plan;
   const plain = {
     // A new container needs the added volumes of the other targets, too.
-    ...sessionOn(whole.job, { swarm, found: job.found }),
-    leftOut: holdingSidecars(job).leftOut,
-    nodes: { ...job.nodes, homes: homesOf(placement) },
+    ...sessionOn(whole.request, { swarm, found: request.found }),
+    leftOut: holdingSidecars(request).leftOut,
+    nodes: { ...request.nodes, homes: homesOf(placement) },
   };
-  const unguarded = DEPLOYMENTS[orchestratorOf(job).unit](plan, plain);
+  const unguarded = DEPLOYMENTS[orchestratorOf(request).unit](plan, plain);
   const session = { ...plain, composeUp: unguarded.composeUp };
   const deployment = guardArchiving(plan, unguarded, session);
   return { session: { ...session, deployment }, deployment };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Finished } from '../operations/restore/several/progress.ts';
 import type { Outcome } from '../operations/restore/outcome/outcome.ts';
 import { publishedTasks, SIGNS, type TimedStep } from '../operations/restore/outcome/report.ts';
-import type { Plan } from '../restorer/plan/plan.ts';
+import type { RestorePlan } from '../restorer/plan/plan.ts';
 import type { Row } from '../restorer/plan/row.ts';
 import { statusOf } from '../pipeline/report/check-status.ts';
 import { formatDate } from '../sources/wording.ts';
@@ -28,7 +28,7 @@ const audience = () => audienceOf({ isTTY: true });
 const print = (text: string): void =>
   console.log(wrapWords(withoutDigests(audience().show(asReachedHere(text))), process.stdout.columns));
 
-export function printPlan({ job, sections }: Plan): void {
+export function printPlan({ request, sections }: RestorePlan): void {
   const { bold, green, yellow, red } = createPalette(process.stdout);
   const paint = { ok: green, note: yellow, stop: red };
   const printRow = ({ state, subject, detail, fix }: Row): void => {
@@ -36,7 +36,7 @@ export function printPlan({ job, sections }: Plan): void {
     print(`  ${paint[state](label.padEnd(5))}  ${subject}: ${detail}`);
     if (fix !== undefined) console.log(`         ${asReachedHere(fix)}`);
   };
-  print(bold(`\nRestore plan for ${job.name}`));
+  print(bold(`\nRestore plan for ${request.name}`));
   for (const { title, rows } of sections) {
     print(bold(`\n${title}`));
     rows.forEach(printRow);

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { DURATION, parseDuration } from '../../records/evidence/format/duration.ts';
 import { LEDGER_HEAD_FILE } from '../../records/evidence/format/files.ts';
-import { type Plan, readPlan } from '../../records/evidence/format/plan.ts';
+import { type EvidencePlan, readPlan } from '../../records/evidence/format/plan.ts';
 import { readSigningKey } from '../../records/evidence/read-key.ts';
 import {
   planRetention,
@@ -79,7 +79,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
 const isShorter = (seconds: number, promised: string | undefined): boolean =>
   promised !== undefined && seconds < parseDuration(promised);
 
-async function findLastPlan(history: History): Promise<Plan | undefined> {
+async function findLastPlan(history: History): Promise<EvidencePlan | undefined> {
   for (const { directory } of history.runs().filter(counts)) {
     const plan = await readPlan(join(history.reports, directory));
     if (plan) return plan;

@@ -1,7 +1,7 @@
 // The questions before a real restore.
 import type { Purpose } from '../../restorer/machine/record.ts';
 import { STATE_PURPOSE } from '../../restorer/plan/archiving.ts';
-import type { Plan } from '../../restorer/plan/plan.ts';
+import type { RestorePlan } from '../../restorer/plan/plan.ts';
 import { usage } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
 import { askForWord, askForYes } from '../../terminal/confirm.ts';
@@ -23,14 +23,14 @@ export async function requirePurpose(
 }
 
 /** @throws DrillError `usage` unless somebody at a terminal types yes */
-export async function requireYes(plans: readonly Plan[]): Promise<void> {
+export async function requireYes(plans: readonly RestorePlan[]): Promise<void> {
   if (!process.stdin.isTTY)
     throw usage(
       'cannot ask for confirmation without a terminal',
       'Read the plan, and add --yes to carry it out. Nothing was changed.',
     );
   const machines = new Set(plans.flatMap(({ placement }) => placement.machines.map(({ name }) => name)));
-  const question = `Restore ${plans.map(({ job }) => job.name).join(', ')} on ${[...machines].join(', ')}?`;
+  const question = `Restore ${plans.map(({ request }) => request.name).join(', ')} on ${[...machines].join(', ')}?`;
   if (!(await askForYes(question, currentSignal())))
     throw usage(
       'the plan was not confirmed',

@@ -6,7 +6,7 @@ import { readOf } from '../../drill-kinds/backup-drill.ts';
 import type { WithManager } from '../../restorer/change/swarm-state.ts';
 import type { Outcome } from '../../operations/restore/outcome/outcome.ts';
 import { type TimedStep, writeReport } from '../../operations/restore/outcome/report.ts';
-import { restoreForReal, type RestoreRequest } from '../../operations/restore/restore.ts';
+import { restoreForReal, type Invocation } from '../../operations/restore/restore.ts';
 import { type Selection, selectToRestore } from './select.ts';
 import { DrillError, hintOf, labFailure, reasonOf } from '../../support/errors.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
@@ -74,7 +74,7 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
       process.exit(EXIT.interrupted);
     },
   });
-  const request: RestoreRequest = {
+  const invocation: Invocation = {
     drills: new Map(drills.map((drill) => [drill.name, readOf(drill)])),
     only,
     engine,
@@ -98,7 +98,7 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
     onRollback: (script) => console.log(`rollback script: ${script}`),
     askPurpose: (servers) => withSignal(stopped.signal, () => requirePurpose(servers, { mayAsk: !yes })),
     async ask(plans) {
-      if (plans.length > 1) console.log(`Order: ${plans.map(({ job }) => job.name).join(', ')}`);
+      if (plans.length > 1) console.log(`Order: ${plans.map(({ request }) => request.name).join(', ')}`);
       if (dryRun)
         console.log(
           'Nothing was changed. To carry out this plan, run the command again without --dry-run. If a helper image was pulled for the plan, it stays until then.',
@@ -106,9 +106,9 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
       else if (!yes) await withSignal(stopped.signal, () => requireYes(plans));
       return !dryRun;
     },
-    tell: (outcome) => tell(outcome, reports, traceOf(outcome.plan.job.name).steps),
+    tell: (outcome) => tell(outcome, reports, traceOf(outcome.plan.request.name).steps),
   };
-  await restoreForReal(request).catch((error: unknown) => {
+  await restoreForReal(invocation).catch((error: unknown) => {
     throw inFull(asDrillError(error));
   });
 }

@@ -66,12 +66,12 @@ function unlessDamaged<T>(read: () => T, otherwise: T): T {
   }
 }
 
-type Plan = EventOf<'plan'>;
+type PlanEvent = EventOf<'plan'>;
 
 /** The first release with drill files recorded all of their text. */
-const isWhole = ({ text }: Plan): boolean => digestOfFile(text) === sha256(text);
+const isWhole = ({ text }: PlanEvent): boolean => digestOfFile(text) === sha256(text);
 
-const isOfUser = (plan: Plan): boolean =>
+const isOfUser = (plan: PlanEvent): boolean =>
   plan.stored === true || !isWhole(plan) || /\bstack\(/.test(plan.text);
 
 function namesIn(event: JournalEvent): string[] {
@@ -91,7 +91,7 @@ const KINDS = {
 } as const;
 
 /** Returns today's names of the checks whose names repeat all of an expectation. `verify` has to get the same names, and has no key. */
-function shownNames({ text }: Plan, events: readonly JournalEvent[]): Map<string, string> {
+function shownNames({ text }: PlanEvent, events: readonly JournalEvent[]): Map<string, string> {
   const { expect } = (salvageYaml(text) ?? {}) as { readonly expect?: unknown };
   const typed = (Array.isArray(expect) ? (expect as Readonly<Record<string, unknown>>[]) : []).flatMap(
     (one) =>

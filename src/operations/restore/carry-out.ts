@@ -2,7 +2,7 @@
 import { patientLimit } from '../../drill/rto.ts';
 import { NOTHING_IN_BACKUP } from '../../formats/released-words.ts';
 import type { Helper } from '../../restorer/machine/helper.ts';
-import type { Plan } from '../../restorer/plan/plan.ts';
+import type { RestorePlan } from '../../restorer/plan/plan.ts';
 import {
   ranBefore,
   recordDone,
@@ -38,7 +38,7 @@ export interface CarriedOut extends AsyncDisposable {
 }
 
 /** @throws DrillError `refused` and `busy`, before it has touched data */
-export async function carryOut(plan: Plan, options: Options): Promise<CarriedOut> {
+export async function carryOut(plan: RestorePlan, options: Options): Promise<CarriedOut> {
   const progress: RestoreProgress = { helpers: [] };
   const { helpers } = progress;
   const failed = new AbortController();
@@ -70,9 +70,9 @@ export async function carryOut(plan: Plan, options: Options): Promise<CarriedOut
 const asCleanUp = <T>(work: () => Promise<T>): Promise<T> =>
   withSignal(AbortSignal.timeout(scaled(CLEAN_UP) * 1000), work);
 
-async function runSteps(agreed: Plan, progress: RestoreProgress, options: Options): Promise<Outcome> {
-  const { job } = agreed;
-  const limit = patientLimit(job.drill.rto);
+async function runSteps(agreed: RestorePlan, progress: RestoreProgress, options: Options): Promise<Outcome> {
+  const { request } = agreed;
+  const limit = patientLimit(request.drill.rto);
   const remarks: string[] = [];
   const restored = await restoreTargets(agreed, progress, {
     ...options,
@@ -86,24 +86,24 @@ async function runSteps(agreed: Plan, progress: RestoreProgress, options: Option
   const filled = {
     session,
     // With `--only`, a volume that the drill leaves empty has kept its data.
-    targets: restored.job.targets.filter(
-      (one) => !(job.only && one.kind === 'empty' && one.reason === NOTHING_IN_BACKUP),
+    targets: restored.request.targets.filter(
+      (one) => !(request.only && one.kind === 'empty' && one.reason === NOTHING_IN_BACKUP),
     ),
-    drill: job.drill,
-    found: job.found,
+    drill: request.drill,
+    found: request.found,
     gaps: plan.gaps,
-    isPartial: job.only !== undefined,
+    isPartial: request.only !== undefined,
     data: { ...data, differences: [] },
     seconds,
   };
-  const checks = await startAndCheck(job, filled, {
+  const checks = await startAndCheck(request, filled, {
     limit,
     reports: options.reports,
     onRemark: (remark) => void remarks.push(remark),
   });
   await restored.deployment.settle();
   const verdict = judgeChecks(plan, checks);
-  const archiving = await listArchivingNow(restored.job, session.swarm);
+  const archiving = await listArchivingNow(restored.request, session.swarm);
   const ran = progress.helpers.flatMap(ranBefore);
   return {
     plan,
@@ -130,7 +130,7 @@ async function conclude(helpers: readonly Helper[], outcome: Outcome): Promise<v
       helper.machine.images.areNeeded = !isDone;
       if (!isDone) return;
       await recordDone(helper);
-      if (!outcome.plan.job.only)
+      if (!outcome.plan.request.only)
         await markFinished(helper, outcome.result === 'restored' ? 'restored' : 'unproven');
     }),
   );

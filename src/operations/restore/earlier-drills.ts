@@ -6,7 +6,7 @@ import { collectDrills } from '../../records/history/drill-history.ts';
 import { readHistory } from '../../records/history/history.ts';
 import { type Occurrence, readReport } from '../../records/history/past-run.ts';
 import { ageOf } from '../../restorer/plan/backup.ts';
-import type { Job } from '../../restorer/plan/job.ts';
+import type { RestoreRequest } from '../../restorer/plan/request.ts';
 import { note, ok, type Row } from '../../restorer/plan/row.ts';
 import { formatDate } from '../../sources/wording.ts';
 import { formatAge, formatSeconds } from '../../support/clock.ts';
@@ -14,12 +14,12 @@ import { reasonOf } from '../../support/errors.ts';
 import { recallDirectories } from '../../support/redaction/kept-directories.ts';
 
 /** Never fails: a restore must not depend on the reports. @param reports the directory of all runs */
-export const describeDrills = (job: Job, reports: string): Promise<Row[]> =>
-  readDrills(job, reports).catch((error: unknown) => [
+export const describeDrills = (request: RestoreRequest, reports: string): Promise<Row[]> =>
+  readDrills(request, reports).catch((error: unknown) => [
     note('last drill', `${reports} can't be read: ${reasonOf(error)}`),
   ]);
 
-async function readDrills({ name, found, stacks }: Job, reports: string): Promise<Row[]> {
+async function readDrills({ name, found, stacks }: RestoreRequest, reports: string): Promise<Row[]> {
   await recallDirectories();
   const { last, recoveries = [] } =
     collectDrills(await readHistory(reports), 1).find(({ drill }) => drill === name) ?? {};

@@ -8,33 +8,35 @@ import { ownWordsOf } from '../../project/compose/own-words.ts';
 import type { FoundBackup } from '../../restorer/found-backup.ts';
 import { findGaps } from '../../restorer/plan/gaps.ts';
 import { forecastImages } from '../../restorer/plan/images.ts';
-import { type Job, jobOf } from '../../restorer/plan/job.ts';
-import { judgeJob } from '../../restorer/plan/judge-job.ts';
+import { type RestoreRequest, requestOf } from '../../restorer/plan/request.ts';
+import { judgeRequest } from '../../restorer/plan/judge-request.ts';
 import { listPlaces } from '../../restorer/plan/places.ts';
 import { listRequirements } from '../../restorer/plan/requirements.ts';
 import { SIDECARS, startedServices } from '../../restorer/plan/services.ts';
 import { DRILL_VARIABLES } from '../../restorer/plan/variables.ts';
 import { hintOf, reasonOf } from '../../support/errors.ts';
-import { requireRestorable } from './find-job.ts';
+import { requireRestorable } from './find-request.ts';
 
 /** Never throws, because it must not change a verdict. An error of the planner would stop `restore` too, so it counts as a refusal. */
 export async function forecastRestore(drill: Drill, found: FoundBackup): Promise<RestoreForecast> {
   try {
-    return await forecastJob(await jobOf(drill.name, requireRestorable(drill.name, readOf(drill)), found));
+    return await forecastRequest(
+      await requestOf(drill.name, requireRestorable(drill.name, readOf(drill)), found),
+    );
   } catch (error) {
     const refusal = { subject: 'restore plan', detail: reasonOf(error), fix: hintOf(error) };
     return { refusals: [refusal], requirements: [], gaps: [], warnings: [] };
   }
 }
 
-async function forecastJob(job: Job): Promise<RestoreForecast> {
-  const services = startedServices(job);
+async function forecastRequest(request: RestoreRequest): Promise<RestoreForecast> {
+  const services = startedServices(request);
   const [rows, images, gaps] = await Promise.all([
-    judgeJob(job, listPlaces(job)),
-    forecastImages(job, services),
-    findGaps(job),
+    judgeRequest(request, listPlaces(request)),
+    forecastImages(request, services),
+    findGaps(request),
   ]);
-  const inOwnWords = ownWordsOf(job.stacks);
+  const inOwnWords = ownWordsOf(request.stacks);
   const record = ({ subject, detail, fix }: ForecastRow): ForecastRow => ({
     subject: inOwnWords(subject),
     detail,
@@ -43,9 +45,9 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
   return {
     refusals: [...rows, ...images.rows].filter(({ state }) => state === 'stop').map(record),
     requirements: [
-      ...listRequirements(job, services),
-      ...requiredOfEngine(job, images.pulled),
-      ...requiredVariables(job),
+      ...listRequirements(request, services),
+      ...requiredOfEngine(request, images.pulled),
+      ...requiredVariables(request),
     ].map(record),
     gaps: gaps.map(({ name, reason, fix, isDeclared }) => ({
       subject: name,
@@ -58,7 +60,7 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
 }
 
 /** A fresh clone lacks the tokens that the drill's job has in its environment. */
-function requiredVariables({ drill }: Job): ForecastRow[] {
+function requiredVariables({ drill }: RestoreRequest): ForecastRow[] {
   const names = [
     ...drill.expect.flatMap((one) => ('http' in one ? Object.values(one.headers ?? {}) : [])),
     ...Object.values(drill.secrets ?? {}),
@@ -70,10 +72,10 @@ function requiredVariables({ drill }: Job): ForecastRow[] {
   }));
 }
 
-const requiredOfEngine = (job: Job, pulled: readonly string[]): ForecastRow[] =>
+const requiredOfEngine = (request: RestoreRequest, pulled: readonly string[]): ForecastRow[] =>
   [
-    ...(!orchestratorOf(job).hasNodes || namedIn(job.drill) ? [] : ['must be a swarm manager']),
-    ...(job.stacks.some(({ backedUp }) => backedUp)
+    ...(!orchestratorOf(request).hasNodes || namedIn(request.drill) ? [] : ['must be a swarm manager']),
+    ...(request.stacks.some(({ backedUp }) => backedUp)
       ? ['must be on the machine that runs the command, because the compose files come from the backup']
       : []),
     ...(pulled.length > 0 ? [`must be able to pull ${pulled.join(', ')}`] : []),

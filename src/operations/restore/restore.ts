@@ -7,22 +7,22 @@ import { requireAlone } from '../../restorer/machine/helper.ts';
 import { type Machine, openMachine, subjectOf } from '../../restorer/machine/machine.ts';
 import type { Purpose } from '../../restorer/machine/record.ts';
 import { purposeOf } from '../../restorer/plan/archiving.ts';
-import type { Job } from '../../restorer/plan/job.ts';
+import type { RestoreRequest } from '../../restorer/plan/request.ts';
 import { provideNodes } from '../../restorer/plan/missing-nodes.ts';
-import { makePlan, type Plan } from '../../restorer/plan/plan.ts';
+import { makePlan, type RestorePlan } from '../../restorer/plan/plan.ts';
 import { note, requireNoStop, type Row } from '../../restorer/plan/row.ts';
 import { DrillError, hintOf, reasonOf, usage } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import { type CarriedOut, carryOut } from './carry-out.ts';
 import { describeDrills } from './earlier-drills.ts';
-import { findJob, type JobOptions, requireRestorable } from './find-job.ts';
+import { findRequest, type RequestOptions, requireRestorable } from './find-request.ts';
 import { isFinished, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { isStillRestored } from './several/finished.ts';
 import { findProviders, inDependencyOrder } from './several/order.ts';
 import { judgeOverlaps } from './several/overlaps.ts';
 import { type Finished, markPending, readFinished } from './several/progress.ts';
 
-export interface RestoreRequest extends JobOptions {
+export interface Invocation extends RequestOptions {
   /** By name. Undefined for a drill that is not one of a stored backup. */
   readonly drills: ReadonlyMap<string, ReadDrill | undefined>;
   readonly engine: string | undefined;
@@ -33,11 +33,11 @@ export interface RestoreRequest extends JobOptions {
   readonly isDryRun: boolean;
   /** Runs work whose steps belong to this drill. */
   readonly follow: <T>(name: string, work: () => Promise<T>) => Promise<T>;
-  readonly show: (plan: Plan) => void;
+  readonly show: (plan: RestorePlan) => void;
   /** Is called before `ask`, if these servers would archive, and nobody has said what the restore is for. */
   readonly askPurpose: (servers: readonly string[]) => Promise<Purpose>;
   /** Returns false if only the plans are wanted. */
-  readonly ask: (plans: readonly Plan[]) => Promise<boolean>;
+  readonly ask: (plans: readonly RestorePlan[]) => Promise<boolean>;
   readonly onRollback: (script: string) => void;
   /** Gets each drill that an interrupted run of the same command has finished. */
   readonly onSkipped: (name: string, finished: Finished) => void;
@@ -47,14 +47,14 @@ export interface RestoreRequest extends JobOptions {
 type Opened = InstanceType<typeof AsyncDisposableStack>;
 
 interface Project {
-  readonly job: Job;
-  readonly machines: Plan['placement']['machines'];
+  readonly request: RestoreRequest;
+  readonly machines: RestorePlan['placement']['machines'];
   /** A row for each node that does not answer. */
   readonly silent: readonly Row[];
 }
 
 interface Planned extends Project {
-  readonly plan: Plan;
+  readonly plan: RestorePlan;
   /** Whether the state of the swarm has to be restored first. */
   readonly needsState: boolean;
 }
@@ -65,73 +65,79 @@ interface Planned extends Project {
  * 2. Restores the projects in dependency order, until one does not finish.
  * @throws DrillError if it has changed nothing
  */
-export async function restoreForReal(request: RestoreRequest): Promise<void> {
-  const { follow } = request;
+export async function restoreForReal(invocation: Invocation): Promise<void> {
+  const { follow } = invocation;
   const drills = inDependencyOrder(
-    [...request.drills].map(([name, drill]) => ({ ...requireRestorable(name, drill), name })),
+    [...invocation.drills].map(([name, drill]) => ({ ...requireRestorable(name, drill), name })),
   );
-  if (request.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
+  if (invocation.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
     throw usage(
       '--node does not apply to a Compose project, which runs on one machine',
       'Remove --node. The project is restored to the machine that --engine selects.',
     );
   await using opened = new AsyncDisposableStack();
-  const command = { subjects: drills.map(subjectOf), at: request.at };
+  const command = { subjects: drills.map(subjectOf), at: invocation.at };
   const isSeveral = drills.length > 1;
-  const restoredInThisRun: Job['restoredInThisRun'] = new Map();
+  const restoredInThisRun: RestoreRequest['restoredInThisRun'] = new Map();
   const finishedBefore: string[] = [];
   const projects: Planned[] = [];
   let recorded: ReadonlyMap<string, Finished> | undefined;
   for (const read of drills)
     await follow(read.name, async () => {
-      const { machines, silent } = await openMachines(request, read, opened);
+      const { machines, silent } = await openMachines(invocation, read, opened);
       const [first] = machines;
       if (isSeveral) recorded ??= await readFinished(first, command);
       const finished = recorded?.get(first.subject);
       if (finished && (await isStillRestored(first, read))) {
         finishedBefore.push(first.subject);
-        return request.onSkipped(read.name, finished);
+        return invocation.onSkipped(read.name, finished);
       }
-      const found = await step('inspect the backup', () => findJob(read.name, read, request));
+      const found = await step('inspect the backup', () => findRequest(read.name, read, invocation));
       const providers = await findProviders(
         first,
         read.stacks,
         drills.flatMap(({ stacks }) => stacks),
       );
-      const job = { ...found, providers, restoredInThisRun, finishedBefore: [...finishedBefore] };
-      projects.push(await showPlan(request, { job, machines, silent }));
+      const request = { ...found, providers, restoredInThisRun, finishedBefore: [...finishedBefore] };
+      projects.push(await showPlan(invocation, { request, machines, silent }));
     });
   const plans = projects.map(({ plan }) => plan);
   requireNoStop([...projects.flatMap(rowsOf), ...judgeOverlaps(plans)], 'Nothing was changed.');
   const [next] = projects;
   const undecided = plans.flatMap((plan) => (purposeOf(plan) ? [] : plan.archiving.map(({ name }) => name)));
   const purpose =
-    undecided.length > 0 && !request.isDryRun ? await request.askPurpose(undecided) : request.purpose;
-  if (!next || !(await request.ask(plans))) return;
+    undecided.length > 0 && !invocation.isDryRun
+      ? await invocation.askPurpose(undecided)
+      : invocation.purpose;
+  if (!next || !(await invocation.ask(plans))) return;
 
   if (isSeveral)
-    await follow(next.job.name, () =>
+    await follow(next.request.name, () =>
       markPending(
         next.machines[0],
         command,
-        projects.map(({ job }) => subjectOf(job)),
+        projects.map(({ request }) => subjectOf(request)),
       ),
     );
   for (const [index, project] of projects.entries()) {
-    const job = { ...project.job, purpose, finishedBefore: [...finishedBefore] };
-    const later = projects.slice(index + 1).map((one) => one.job.name);
-    await using ended = await follow(job.name, () =>
-      restoreProject(request, { ...project, job, plan: { ...project.plan, job } }, { isFirst: index === 0 }),
+    const request = { ...project.request, purpose, finishedBefore: [...finishedBefore] };
+    const later = projects.slice(index + 1).map((one) => one.request.name);
+    await using ended = await follow(request.name, () =>
+      restoreProject(
+        invocation,
+        { ...project, request, plan: { ...project.plan, request } },
+        { isFirst: index === 0 },
+      ),
     );
-    await announce(request, ended, later);
+    await announce(invocation, ended, later);
     if (!isFinished(ended.outcome)) return;
-    finishedBefore.push(subjectOf(job));
+    finishedBefore.push(subjectOf(request));
   }
 }
 
 /** @param later the drills that the command has yet to restore */
 async function announce(
-  { tell }: RestoreRequest,
+  { tell }: Invocation,
   { outcome, conclude }: CarriedOut,
   later: readonly string[],
 ): Promise<void> {
@@ -148,12 +154,12 @@ async function announce(
 
 const rowsOf = ({ plan }: Planned): Row[] => plan.sections.flatMap(({ rows }) => rows);
 
-async function showPlan({ reports, withManager, show }: RestoreRequest, project: Project): Promise<Planned> {
-  const { job, machines, silent } = project;
-  const file = job.only ? undefined : job.found.swarm;
+async function showPlan({ reports, withManager, show }: Invocation, project: Project): Promise<Planned> {
+  const { request, machines, silent } = project;
+  const file = request.only ? undefined : request.found.swarm;
   const state = file && (await step('look at the swarm', () => planState(machines[0], file, withManager)));
   const plan = await step('look at the machine', async () =>
-    makePlan(job, machines, { history: await describeDrills(job, reports), state, silent }),
+    makePlan(request, machines, { history: await describeDrills(request, reports), state, silent }),
   );
   for (const { machine, record } of plan.survey.machines) machine.images.areNeeded = record !== undefined;
   show(plan);
@@ -162,24 +168,24 @@ async function showPlan({ reports, withManager, show }: RestoreRequest, project:
 
 /** Restores the state of a swarm first, with its services held back, and plans again: only then are its nodes known. */
 async function restoreProject(
-  request: RestoreRequest,
+  invocation: Invocation,
   agreed: Planned,
   { isFirst }: { readonly isFirst: boolean },
 ): Promise<CarriedOut> {
-  const { job, machines, needsState } = agreed;
+  const { request, machines, needsState } = agreed;
   let { plan } = agreed;
   try {
-    if (needsState && job.found.swarm) {
+    if (needsState && request.found.swarm) {
       // An earlier project of this command may have restored it.
-      if (isFirst || (await planState(machines[0], job.found.swarm, request.withManager)))
-        await restoreState(job, machines[0], job.found.swarm, request.withManager);
-      const planned = await showPlan(request, agreed);
+      if (isFirst || (await planState(machines[0], request.found.swarm, invocation.withManager)))
+        await restoreState(request, machines[0], request.found.swarm, invocation.withManager);
+      const planned = await showPlan(invocation, agreed);
       ({ plan } = planned);
       requireNoStop(rowsOf(planned), 'The swarm state is restored, but its services are not started yet.');
-      if (plan.placement.homeless.length === 0) await request.ask([plan]);
+      if (plan.placement.homeless.length === 0) await invocation.ask([plan]);
     }
     if (plan.placement.homeless.length > 0) return withoutHelpers(waitForNodes(plan));
-    return await carryOut(plan, request);
+    return await carryOut(plan, invocation);
   } catch (error) {
     // The exit code of a refusal promises that nothing has changed.
     if (!needsState && isFirst) throw error;
@@ -194,7 +200,7 @@ const withoutHelpers = (outcome: Outcome): CarriedOut => ({
 });
 
 /** A node that does not answer is left for a second run. */
-async function openMachines({ engine, nodes, isDryRun }: RestoreRequest, read: ReadDrill, opened: Opened) {
+async function openMachines({ engine, nodes, isDryRun }: Invocation, read: ReadDrill, opened: Opened) {
   const { hasNodes } = orchestratorOf(read);
   if (hasNodes) await findDeployOptions();
   const open = async (address: string | undefined): Promise<Machine> => {
@@ -221,7 +227,7 @@ async function removeImages(machine: Machine): Promise<void> {
   await machine.images.remove();
 }
 
-const waitForNodes = (plan: Plan): Outcome => ({
+const waitForNodes = (plan: RestorePlan): Outcome => ({
   plan,
   result: 'unfinished',
   reason: `no data is restored yet, because there is no node for ${plan.placement.homeless.map(({ name }) => name).join(', ')}`,

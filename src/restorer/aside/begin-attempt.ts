@@ -12,13 +12,18 @@ import {
 } from '../machine/record.ts';
 import { purposeOf } from '../plan/archiving.ts';
 import { homesOf } from '../plan/placement.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import { hasUserData, type SeenMachine, type SeenPlace } from '../plan/survey.ts';
 import { containersToStop, describeStopped } from './containers.ts';
 import { adopt, clear, pathOf } from './move-data.ts';
 
-export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine, id: string): Promise<void> {
-  const { job, survey, placement } = plan;
+export async function beginAttempt(
+  plan: RestorePlan,
+  helper: Helper,
+  seen: SeenMachine,
+  id: string,
+): Promise<void> {
+  const { request, survey, placement } = plan;
   const { scope } = survey;
   // Other projects must still recognise a shared volume that `--only` does not select.
   const before = seen.record
@@ -26,11 +31,11 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
     : { ...helper.record, filled: filledExcept(seen.lastFilled, seen.places) };
   const earlier: Attempt[] = [];
   for (const one of before.attempts) earlier.push(await journalAdopted(helper, one, seen));
-  const containers = containersToStop(seen).map((one) => describeStopped(job, scope, one));
+  const containers = containersToStop(seen).map((one) => describeStopped(request, scope, one));
   const attempt: Attempt = {
     id,
     foundData: hasUserData(survey),
-    isPartial: job.only !== undefined,
+    isPartial: request.only !== undefined,
     stopped: [...scope.stopped],
     replaced: [...scope.replaced],
     containers,
@@ -42,10 +47,12 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
   const isUsers = (source: string): boolean =>
     seen.places.some((place) => place.source === source && place.has === 'data of the user');
   // The owner has kept the result of the earlier restore. A rollback of one target must not undo that, too.
-  const isNewRestore = job.only && seen.record?.isInProduction && before.pending.length === 0;
+  const isNewRestore = request.only && seen.record?.isInProduction && before.pending.length === 0;
   await helper.write({
     ...before,
-    pending: [...new Set([...(job.only ? before.pending : []), ...seen.places.map(({ source }) => source)])],
+    pending: [
+      ...new Set([...(request.only ? before.pending : []), ...seen.places.map(({ source }) => source)]),
+    ],
     foreign: [...seen.foreign, ...survey.foreign],
     claims: Object.fromEntries(Object.entries(before.claims).filter(([source]) => !isUsers(source))),
     homes: Object.fromEntries(homesOf(placement)),

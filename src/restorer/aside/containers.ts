@@ -7,7 +7,7 @@ import { earlyServices } from '../../project/drill-file/early-services.ts';
 import { serviceOf } from '../../lab/swarm/service/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Stopped } from '../machine/record.ts';
-import type { Job } from '../plan/job.ts';
+import type { RestoreRequest } from '../plan/request.ts';
 import { unnamedVolumesOf } from '../plan/obstacles-containers.ts';
 import type { Scope } from '../plan/scope.ts';
 import { isDefined, type SeenMachine } from '../plan/survey.ts';
@@ -17,8 +17,12 @@ export const containersToStop = ({ containers, places }: SeenMachine): Container
   ...new Set([...containers, ...places.flatMap(({ writers }) => writers)]),
 ];
 
-export function describeStopped(job: Job, { replaced }: Scope, container: ContainerSummary): Stopped {
-  const service = isDefined(container, job) ? serviceOf(container) : '';
+export function describeStopped(
+  request: RestoreRequest,
+  { replaced }: Scope,
+  container: ContainerSummary,
+): Stopped {
+  const service = isDefined(container, request) ? serviceOf(container) : '';
   return {
     id: container.Id,
     name: containerName(container),
@@ -30,11 +34,11 @@ export function describeStopped(job: Job, { replaced }: Scope, container: Contai
 
 /** Database servers stop last, so that their clients can finish. */
 export async function stopContainers(
-  job: Job,
+  request: RestoreRequest,
   { engine }: Machine,
   all: readonly ContainerSummary[],
 ): Promise<void> {
-  const isServer = (one: ContainerSummary): boolean => earlyServices(job).has(serviceOf(one));
+  const isServer = (one: ContainerSummary): boolean => earlyServices(request).has(serviceOf(one));
   for (const group of [all.filter((one) => !isServer(one)), all.filter(isServer)])
     await Promise.all(
       group.map(({ Id }) => ignoreRemoved(engine, Id, engine.containers.stop(Id)).catch(unlessNotModified)),

@@ -10,7 +10,7 @@ import { type Attempt, filledExcept, plainTarget } from '../machine/record.ts';
 import { createFor } from '../machine/run-script.ts';
 import { judgeImmovable } from '../plan/obstacles-targets.ts';
 import { describePlace } from '../plan/places.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
 import { hasUserData, isDefined, type SeenMachine, type SeenPlace, takeSurvey } from '../plan/survey.ts';
 import { containersToStop, stopContainers } from './containers.ts';
@@ -19,11 +19,11 @@ import { clear, pathOf } from './move-data.ts';
 
 /** @param helpers in the order of the plan's machines @returns for each of them, the targets whose restored files stay */
 export async function makeWay(
-  plan: Plan,
+  plan: RestorePlan,
   helpers: readonly Helper[],
   deployment: RealDeployment,
 ): Promise<SeenPlace[][]> {
-  const { job, places, placement, survey } = plan;
+  const { request, places, placement, survey } = plan;
   const onEach = <T>(
     work: (helper: Helper, seen: SeenMachine) => Promise<T>,
     { machines } = survey,
@@ -44,30 +44,33 @@ export async function makeWay(
     has === 'shared' || (has === 'restored' && !hasUserData(survey));
   return onEach(
     (helper, seen) => clearTargets(helper, seen, seen.places.filter(stays)),
-    isStale ? await takeSurvey(job, places, placement) : survey,
+    isStale ? await takeSurvey(request, places, placement) : survey,
   );
 }
 
 const attemptOf = ({ record }: Helper): Attempt => record.attempts.at(-1) as Attempt;
 
-const replacedIn = ({ job, survey }: Plan, { containers }: SeenMachine): SeenMachine['containers'] =>
-  containers.filter((one) => isDefined(one, job) && survey.scope.replaced.has(serviceOf(one)));
+const replacedIn = (
+  { request, survey }: RestorePlan,
+  { containers }: SeenMachine,
+): SeenMachine['containers'] =>
+  containers.filter((one) => isDefined(one, request) && survey.scope.replaced.has(serviceOf(one)));
 
 /** Returns the containers that the restore removes, and those that it stops for good, which a prune then removes. */
-function containersToSave(plan: Plan, seen: SeenMachine): SeenMachine['containers'] {
+function containersToSave(plan: RestorePlan, seen: SeenMachine): SeenMachine['containers'] {
   const replaced = replacedIn(plan, seen);
-  const started = startedServices(plan.job).map(({ fullName }) => fullName);
+  const started = startedServices(plan.request).map(({ fullName }) => fullName);
   return seen.containers.filter(
     (one) => replaced.includes(one) || (isAlive(one) && !started.includes(serviceOf(one))),
   );
 }
 
 /** The tasks of a stack end later, with their services. */
-async function stopAndSave(plan: Plan, helper: Helper, seen: SeenMachine): Promise<void> {
+async function stopAndSave(plan: RestorePlan, helper: Helper, seen: SeenMachine): Promise<void> {
   const { machine, containers } = seen;
   const attempt = attemptOf(helper);
   await stopContainers(
-    plan.job,
+    plan.request,
     machine,
     containersToStop(seen).filter((one) => !isOfSwarm(one)),
   );
@@ -83,7 +86,7 @@ async function stopAndSave(plan: Plan, helper: Helper, seen: SeenMachine): Promi
     await createFor(machine, { text: '', reads: { '/held': volume } });
 }
 
-async function removeReplaced(plan: Plan, helper: Helper, seen: SeenMachine): Promise<void> {
+async function removeReplaced(plan: RestorePlan, helper: Helper, seen: SeenMachine): Promise<void> {
   const { engine } = seen.machine;
   const { id, targets, replaced } = attemptOf(helper);
   const isUsedElsewhere = (volume: string): boolean =>

@@ -8,7 +8,7 @@ import { servicesOf } from '../../pipeline/deploy/session.ts';
 import type { Node } from '../../lab/swarm/node/node.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasPath, runScript } from '../machine/run-script.ts';
-import type { Job } from '../plan/job.ts';
+import type { RestoreRequest } from '../plan/request.ts';
 import type { Place } from '../plan/places.ts';
 
 export async function createVolume({ engine }: Machine, { volume }: Place): Promise<void> {
@@ -18,7 +18,7 @@ export async function createVolume({ engine }: Machine, { volume }: Place): Prom
 
 /** @param node the same machine */
 export async function createPlaces(
-  job: Job,
+  request: RestoreRequest,
   machine: Machine,
   node: Node,
   places: readonly Place[],
@@ -28,14 +28,14 @@ export async function createPlaces(
     .sort((a, b) => a.source.length - b.source.length);
   // First: a folder of the project may have others in it.
   for (const { source } of ofProject)
-    if (!(await hasPath(machine, source))) await copyFromHere(job, machine, source);
+    if (!(await hasPath(machine, source))) await copyFromHere(request, machine, source);
   await Promise.all(
     places.map(async (place) => {
       const { source, role, isFile } = place;
       await createVolume(machine, place);
       if (!source.startsWith('/') || isFile || role === 'project' || role === 'host') return;
       if (role === 'data' || !(await hasPath(machine, source)))
-        await createFolder(job, machine, node, source);
+        await createFolder(request, machine, node, source);
     }),
   );
 }
@@ -45,8 +45,13 @@ const GIVE =
   '[ -z "$1" ] || [ "$(stat --format=%u /place)" != 0 ] || [ -n "$(ls -A /place)" ] || chown "$1" /place';
 
 /** As in a drill, an empty folder belongs to the user that its service runs as. */
-async function createFolder(job: Job, machine: Machine, node: Node, path: string): Promise<void> {
-  const writers = servicesOf(job).filter(({ mounts }) =>
+async function createFolder(
+  request: RestoreRequest,
+  machine: Machine,
+  node: Node,
+  path: string,
+): Promise<void> {
+  const writers = servicesOf(request).filter(({ mounts }) =>
     mounts.some(({ source, readOnly }) => source === path && !readOnly),
   );
   const owners = await Promise.all(writers.map((service) => ownerOf(node, service)));
@@ -71,7 +76,7 @@ tar --extract --directory="$part"
 chown --recursive --no-dereference "$2" "$part/$1"
 mv --no-clobber --no-target-directory -- "$part/$1" "$1"`;
 
-async function copyFromHere({ found }: Job, machine: Machine, path: string): Promise<void> {
+async function copyFromHere({ found }: RestoreRequest, machine: Machine, path: string): Promise<void> {
   const here = statSync(path, { throwIfNoEntry: false });
   const ofProject = found.ofProject.find((one) => one.path === path);
   const files = ofProject ? await listFiles(ofProject) : [{ path, from: path }];

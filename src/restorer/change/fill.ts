@@ -11,27 +11,27 @@ import { ENGINE_DISK } from '../machine/look.ts';
 import type { RealSwarm } from '../machine/real-swarm.ts';
 import { runScript } from '../machine/run-script.ts';
 import type { Place } from '../plan/places.ts';
-import type { MachinePlan, Plan } from '../plan/plan.ts';
+import type { MachinePlan, RestorePlan } from '../plan/plan.ts';
 import { createPlaces } from './create-places.ts';
 import { type Destination, restoreFiles } from './restore-files.ts';
 
 export type FillingOptions = Pick<RestoreOptions, 'limit' | 'onArtifact' | 'hasDigests' | 'checksAtRest'>;
 
 export async function fill(
-  plan: Plan,
+  plan: RestorePlan,
   session: Session & { readonly swarm: RealSwarm },
   destinations: readonly Destination[],
   options: FillingOptions,
 ): Promise<RestoredData> {
-  const { job } = plan;
+  const { request } = plan;
   const { swarm } = session;
   // With `--only`, a service that does not start needs nothing.
   const isUsed = ({ role, services }: Place): boolean =>
-    role === 'data' || services.some((one) => !job.leftOut.has(one));
+    role === 'data' || services.some((one) => !request.leftOut.has(one));
   const create = (isWanted: (place: Place) => boolean): Promise<unknown> =>
     Promise.all(
       destinations.map(({ seen: { machine, needed } }) =>
-        createPlaces(job, machine, swarm.node(machine.name), needed.filter(isUsed).filter(isWanted)),
+        createPlaces(request, machine, swarm.node(machine.name), needed.filter(isUsed).filter(isWanted)),
       ),
     );
   const targets = destinations.flatMap(({ seen }) => seen.places);
@@ -51,9 +51,9 @@ export async function fill(
 
   const remarks: string[] = [];
   const onRemark = (remark: string): void => void remarks.push(remark);
-  const restored = await restoreData(session, job.found, {
+  const restored = await restoreData(session, request.found, {
     ...options,
-    restoreFiles: (one) => restoreFiles({ job, session, destinations, onRemark }, one),
+    restoreFiles: (one) => restoreFiles({ request, session, destinations, onRemark }, one),
     beforeServers: (unfilled) =>
       create((place) => isInner(place) && !unfilled.some((outer) => isWithin(place.source, outer))),
   });
@@ -75,10 +75,10 @@ async function reachDirectly({ machine, disks }: MachinePlan, swarm: RealSwarm):
 
 /** Removes the copies of backups that this run has made for tools to read in their services. */
 export async function dropCopies(
-  { job, places, placement }: Plan,
+  { request, places, placement }: RestorePlan,
   deployment: RealDeployment,
 ): Promise<void> {
-  for (const target of job.targets) {
+  for (const target of request.targets) {
     if (target.kind !== 'load' || !target.copy) continue;
     const { volume } = target.copy;
     const [machine = placement.machines[0]] = placement.allowed.get(target.service.fullName) ?? [];

@@ -5,7 +5,7 @@ import type { BackedUpFile } from '../../project/compose/facts.ts';
 import type { Machine } from '../machine/machine.ts';
 import { runScript } from '../machine/run-script.ts';
 import { filesToPutBack } from '../plan/project-files.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 
 /** It gets its name when it is whole, and never takes the place of another file. */
 const PUT = `cd /parent
@@ -17,8 +17,8 @@ chown "$2" $part
 chmod "$3" $part
 if [ -e "$1" ]; then cmp $part "$1"; rm $part; else mv --no-clobber --no-target-directory -- $part "$1"; fi`;
 
-export async function putBackFiles({ job, places, placement }: Plan): Promise<void> {
-  for (const file of filesToPutBack(job, places)) await putBack(placement.machines[0], file);
+export async function putBackFiles({ request, places, placement }: RestorePlan): Promise<void> {
+  for (const file of filesToPutBack(request, places)) await putBack(placement.machines[0], file);
 }
 
 async function putBack(

@@ -8,7 +8,7 @@ import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { addCommitted, merge } from '../aside/move-data.ts';
 import type { Helper } from '../machine/helper.ts';
-import type { Job } from '../plan/job.ts';
+import type { RestoreRequest } from '../plan/request.ts';
 import { backupIdOf, keyInRun, plainFilesOf } from '../plan/leftovers.ts';
 import { locate } from '../plan/places.ts';
 import type { SeenMachine, SeenPlace } from '../plan/survey.ts';
@@ -21,7 +21,7 @@ export interface Destination {
 }
 
 interface Filling {
-  readonly job: Job;
+  readonly request: RestoreRequest;
   readonly session: Session;
   readonly destinations: readonly Destination[];
   readonly onRemark: (remark: string) => void;
@@ -31,7 +31,7 @@ const STAGING = '.swarm-drill-incoming';
 
 /** What it returns was measured in this run, also for files that an earlier one has restored. */
 export async function restoreFiles(filling: Filling, one: StoredTarget<FilesTarget>): Promise<Arrived> {
-  const { job, session, destinations } = filling;
+  const { request, session, destinations } = filling;
   const { target, item } = one;
   const node = homeOf(session, target.services);
   const destination = destinations.find(({ seen }) => seen.machine.name === node.name) as Destination;
@@ -40,16 +40,16 @@ export async function restoreFiles(filling: Filling, one: StoredTarget<FilesTarg
   // A volume in memory.
   if (!place) return putFiles(session, one);
   const key = keyInRun(seen.machine, place, one);
-  const measured = job.restoredInThisRun?.get(key);
+  const measured = request.restoredInThisRun?.get(key);
   const isComplete = complete.some(({ source }) => source === place.source);
   if (isComplete && measured) return measured;
   const arrived = isComplete
     ? await compareArrived({ swarm: session.swarm, node, name: target.source }, item.entries)
     : await putAround(filling, destination, place, one);
-  if (plainFilesOf(job, place)) {
+  if (plainFilesOf(request, place)) {
     await addCommitted(helper, place.source);
     await recordFilled(helper, place, arrived.differences.length === 0 ? backupIdOf(one) : '');
-    job.restoredInThisRun?.set(key, arrived);
+    request.restoredInThisRun?.set(key, arrived);
   }
   return arrived;
 }

@@ -21,7 +21,7 @@ import { restore } from '../../swarm-backup/restore.ts';
 import { isPaused, PAUSED, resumeNodes } from '../../swarm-backup/running/paused-nodes.ts';
 import { holdService } from '../../lab/swarm/service/hold.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
-import { allServices, type Job } from '../plan/job.ts';
+import { allServices, type RestoreRequest } from '../plan/request.ts';
 import { listRunning } from '../plan/placement.ts';
 import { note, type Row, stop } from '../plan/row.ts';
 
@@ -52,8 +52,8 @@ export async function planState(
       if ((await readIntentLog(manager.root)).operation) return goesOn;
       const { texts } = await readWholeFile(file);
       requireKeeper(chooseStrategy(manifest, texts, unlockKey), options);
-      const request = { ...options, manifest, knownManagers: texts.get(KNOWN_MANAGERS), yes: false };
-      const { warnings } = await preflightRestore(manager, await probeSwarm(manager.engine), request);
+      const wanted = { ...options, manifest, knownManagers: texts.get(KNOWN_MANAGERS), yes: false };
+      const { warnings } = await preflightRestore(manager, await probeSwarm(manager.engine), wanted);
       const contents = (['nodes', 'services', 'secrets'] as const).map((kind) =>
         count(manifest.objects[kind].length, kind.slice(0, -1)),
       );
@@ -78,7 +78,7 @@ const withoutYes = (error: unknown): unknown =>
 
 /** @throws DrillError as `swarm restore`; `nodes-alive` if the stacks still run on other nodes */
 export async function restoreState(
-  job: Job,
+  request: RestoreRequest,
   machine: Machine,
   file: SwarmFile,
   withManager: WithManager,
@@ -99,9 +99,10 @@ export async function restoreState(
     }),
   );
   await step('hold the services back', async () => {
-    const own = allServices(job).map(({ fullName }) => fullName);
+    const own = allServices(request).map(({ fullName }) => fullName);
     const alive = await findSurvivors(engine, self);
-    if (!job.setsAside && alive.some((name) => own.includes(name))) throw await stillRunning(machine, alive);
+    if (!request.setsAside && alive.some((name) => own.includes(name)))
+      throw await stillRunning(machine, alive);
     for (const { ID, Spec } of await engine.services.list()) {
       // Tasks that still run end only after the next plan, when their data can be set aside.
       if (alive.includes(Spec.Name)) continue;

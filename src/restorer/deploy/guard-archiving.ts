@@ -9,8 +9,8 @@ import { labFailure, reasonOf } from '../../support/errors.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 import { step } from '../../support/trace.ts';
 import { type Archiver, listArchivers, purposeOf, STATE_PURPOSE } from '../plan/archiving.ts';
-import { allServices } from '../plan/job.ts';
-import type { Plan } from '../plan/plan.ts';
+import { allServices } from '../plan/request.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import type { OwnStart, RealDeployment } from './real-deployment.ts';
 
 const SILENCE = minutes(2);
@@ -21,10 +21,14 @@ const SILENCE = minutes(2);
  *    restore reads the settings in the image and the restored files, and stops if the server would archive.
  * 3. A server that has loaded a dump has its data only afterwards, so a trial repeats that step at the end.
  */
-export function guardArchiving(plan: Plan, deployment: RealDeployment, session: Session): RealDeployment {
+export function guardArchiving(
+  plan: RestorePlan,
+  deployment: RealDeployment,
+  session: Session,
+): RealDeployment {
   const purpose = purposeOf(plan);
   if (purpose === 'replacement') return deployment;
-  const archivers = listArchivers(plan.job);
+  const archivers = listArchivers(plan.request);
   const inCommand = new Set<Archiver>();
   const inData = new Set<Archiver>();
   const started = new Set<Archiver>();
@@ -70,8 +74,12 @@ export function guardArchiving(plan: Plan, deployment: RealDeployment, session: 
 }
 
 /** Whether it is one of these services, or Compose starts it before one of them. */
-const startsWith = ({ job }: Plan, { service: { fullName } }: Archiver, names: readonly string[]): boolean =>
-  allServices(job)
+const startsWith = (
+  { request }: RestorePlan,
+  { service: { fullName } }: Archiver,
+  names: readonly string[],
+): boolean =>
+  allServices(request)
     .filter((one) => names.includes(one.fullName))
     .flatMap((one) => [one, ...(one.inProject?.startsAfter ?? [])])
     .some((one) => one.fullName === fullName);

@@ -6,13 +6,16 @@ import { referenceOf } from '../../lab/named/sources.ts';
 import { currentSignal, step } from '../../support/trace.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { PlannedImage } from '../plan/images.ts';
-import { type Job, stackOf } from '../plan/job.ts';
+import { type RestoreRequest, stackOf } from '../plan/request.ts';
 import type { MachinePlan } from '../plan/plan.ts';
 
 /** @returns the names of the images of waiting services that the machine still lacks */
-export async function bringImages(job: Job, { machine, images }: MachinePlan): Promise<string[]> {
+export async function bringImages(
+  request: RestoreRequest,
+  { machine, images }: MachinePlan,
+): Promise<string[]> {
   await bring(
-    job,
+    request,
     machine,
     images.filter(({ isOptional }) => !isOptional),
   );
@@ -21,7 +24,7 @@ export async function bringImages(job: Job, { machine, images }: MachinePlan): P
   for (const one of images.filter(({ isOptional }) => isOptional)) {
     const isThere =
       one.from !== 'nowhere' &&
-      (await bring(job, machine, [one]).then(
+      (await bring(request, machine, [one]).then(
         () => true,
         () => false,
       ));
@@ -31,7 +34,11 @@ export async function bringImages(job: Job, { machine, images }: MachinePlan): P
   return missing;
 }
 
-async function bring(job: Job, machine: Machine, images: readonly PlannedImage[]): Promise<void> {
+async function bring(
+  request: RestoreRequest,
+  machine: Machine,
+  images: readonly PlannedImage[],
+): Promise<void> {
   const { engine } = machine;
   const get = (wanted: readonly PlannedImage[], work: () => Promise<void>): Promise<void> =>
     step(`get ${wanted.map(({ name }) => name.local).join(', ')} for ${machine.name}`, work);
@@ -60,7 +67,10 @@ async function bring(job: Job, machine: Machine, images: readonly PlannedImage[]
   // Each may be built on one of the others.
   for (const one of images.filter(({ from }) => from === 'build'))
     await get([one], () =>
-      job.files.compose({ job, machine, stack: stackOf(one.service, job) }, ['build', one.service.name]),
+      request.files.compose({ request, machine, stack: stackOf(one.service, request) }, [
+        'build',
+        one.service.name,
+      ]),
     );
   await Promise.all(images.map((one) => handOver(machine, one)));
 }

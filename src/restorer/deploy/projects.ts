@@ -6,14 +6,14 @@ import { externalNetworksOf } from '../../pipeline/deploy/externals.ts';
 import { projectDeployment } from '../../pipeline/deploy/project/project-deployment.ts';
 import type { ComposeUp, Session } from '../../pipeline/deploy/session.ts';
 import { DrillError } from '../../support/errors.ts';
-import { type Job, stackOf } from '../plan/job.ts';
-import type { Plan } from '../plan/plan.ts';
+import { type RestoreRequest, stackOf } from '../plan/request.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
 import { createNetworks } from './networks.ts';
 import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
 
-export function realProjects(plan: Plan, session: Session): RealDeployment {
-  const { job, survey } = plan;
+export function realProjects(plan: RestorePlan, session: Session): RealDeployment {
+  const { request, survey } = plan;
   const [machine] = plan.placement.machines;
   const { engine } = machine;
   const starts = new Map<ServiceFacts, Start>();
@@ -29,14 +29,14 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
         Object.assign((overlay.services[service.name] ??= { volumes: [] }), start);
     const isNeeded = Object.keys(overlay.services).length > 0;
     // Compose would also start a backup job that a service depends on.
-    await job.files.compose(
-      { job, machine, stack },
+    await request.files.compose(
+      { request, machine, stack },
       ['up', '--no-deps', '--no-build', '--pull', 'never', ...words],
       isNeeded ? overlay : undefined,
     );
   };
   const composeUp: ComposeUp = (stack, mode, services) =>
-    up(stack, [mode, '--no-recreate', ...namesOf(withDependencies(job, services))]).then(
+    up(stack, [mode, '--no-recreate', ...namesOf(withDependencies(request, services))]).then(
       () => undefined,
       (error: unknown) => {
         if (error instanceof DrillError && error.code === 'command-failed') return error.output ?? '';
@@ -50,13 +50,13 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
     async deploy() {
       await createNetworks(
         plan,
-        externalNetworksOf(job.stacks).map((Name) => ({ Name, Driver: 'bridge' })),
+        externalNetworksOf(request.stacks).map((Name) => ({ Name, Driver: 'bridge' })),
       );
       return [];
     },
     describeChanges: async () => [],
     async changeStart(service, change) {
-      const own = fieldsOf(fieldsOf(stackOf(service, job).project?.config['services'])[service.name]);
+      const own = fieldsOf(fieldsOf(stackOf(service, request).project?.config['services'])[service.name]);
       const wordsOf = (field: unknown): string[] | undefined =>
         Array.isArray(field) ? field.map(textOf) : undefined;
       const start = await change({
@@ -65,14 +65,14 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
       });
       if (start) starts.set(service, start);
     },
-    hold: () => projectDeployment({ ...session, leftOut: notLoading(job, survey) }).hold(),
+    hold: () => projectDeployment({ ...session, leftOut: notLoading(request, survey) }).hold(),
     discard: async () => {},
     unmount(server, volume) {
       // Compose may recreate each service that is named here. With `--only`, some still have the user's container, which was not saved.
-      const replaced = withDependencies(job, [server]).filter(({ fullName }) =>
+      const replaced = withDependencies(request, [server]).filter(({ fullName }) =>
         survey.scope.replaced.has(fullName),
       );
-      return up(stackOf(server, job), ['--no-start', ...namesOf(replaced)], volume);
+      return up(stackOf(server, request), ['--no-start', ...namesOf(replaced)], volume);
     },
     settle: async () => {},
   };
@@ -81,9 +81,9 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
 const namesOf = (services: readonly ServiceFacts[]): string[] => services.map(({ name }) => name);
 
 /** Adds the services that start before them. */
-function withDependencies(job: Job, services: readonly ServiceFacts[]): ServiceFacts[] {
+function withDependencies(request: RestoreRequest, services: readonly ServiceFacts[]): ServiceFacts[] {
   const wanted = services
     .flatMap((one) => [one, ...(one.inProject?.startsAfter ?? [])])
     .map(({ fullName }) => fullName);
-  return startedServices(job).filter(({ fullName }) => wanted.includes(fullName));
+  return startedServices(request).filter(({ fullName }) => wanted.includes(fullName));
 }

@@ -4,7 +4,7 @@ import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import type { ComposeUp, Deployment } from '../../pipeline/deploy/session.ts';
 import type { AddedVolumes } from '../../project/drill-file/targets.ts';
 import { earlyServices } from '../../project/drill-file/early-services.ts';
-import { allServices, type Job } from '../plan/job.ts';
+import { allServices, type RestoreRequest } from '../plan/request.ts';
 import type { Survey } from '../plan/survey.ts';
 
 /** As the compose files have it. What is undefined comes from the image. */
@@ -26,11 +26,11 @@ export interface RealDeployment extends Deployment {
 }
 
 /** Returns the services that `hold` has to spare. It may remove only the servers that this run has created to load a backup. */
-export const notLoading = (job: Job, { scope }: Survey): Set<string> =>
+export const notLoading = (request: RestoreRequest, { scope }: Survey): Set<string> =>
   new Set(
-    allServices(job)
+    allServices(request)
       .map(({ fullName }) => fullName)
-      .filter((name) => !earlyServices(job).has(name) || !scope.replaced.has(name)),
+      .filter((name) => !earlyServices(request).has(name) || !scope.replaced.has(name)),
   );
 
 /** Returns a compose file, as data, with the volumes that the restore fills and the user's files don't name. */

@@ -16,9 +16,9 @@ import { editService, updateByForce } from '../../lab/swarm/service/edit-service
 import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { stopContainers } from '../aside/containers.ts';
 import type { Machine } from '../machine/machine.ts';
-import { holdingSidecars } from '../plan/job.ts';
+import { holdingSidecars } from '../plan/request.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import { isDefined } from '../plan/survey.ts';
 import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
 import { isAlive } from '../../pipeline/deploy/containers.ts';
@@ -26,8 +26,8 @@ import { isAlive } from '../../pipeline/deploy/containers.ts';
 /** A database may have a long `stop_grace_period`. */
 const TO_STOP = { limit: minutes(15) };
 
-export function realStacks(plan: Plan, session: Session): RealDeployment {
-  const { job, placement } = plan;
+export function realStacks(plan: RestorePlan, session: Session): RealDeployment {
+  const { request, placement } = plan;
   const [machine] = placement.machines;
   const { swarm } = session;
   const isBound = (service: string): boolean =>
@@ -35,12 +35,12 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
   const homes = new Map([...homesOf(placement)].filter(([service]) => isBound(service)));
   return {
     async deploy(values) {
-      if (job.only) return mountAdded(plan, session).then(() => []);
+      if (request.only) return mountAdded(plan, session).then(() => []);
       const known = await listObjects(machine.engine);
       const lacking = values.filter(({ kind, name }) => !known[`${kind}s`].some((one) => one.name === name));
-      await createExternals(swarm, withoutKnown(job.stacks, known), lacking);
-      for (const stack of job.stacks)
-        await job.files.deployStack({ job, machine, stack }, heldBack(stack, session));
+      await createExternals(swarm, withoutKnown(request.stacks, known), lacking);
+      for (const stack of request.stacks)
+        await request.files.deployStack({ request, machine, stack }, heldBack(stack, session));
       return [];
     },
     describeChanges: async () => [],
@@ -56,7 +56,7 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
     },
     release: (_limit, services = servicesOf(session).map(({ fullName }) => fullName)) =>
       releaseOn(session, services, homes),
-    hold: () => holdServices({ ...session, leftOut: notLoading(job, plan.survey) }),
+    hold: () => holdServices({ ...session, leftOut: notLoading(request, plan.survey) }),
     discard: () => endTasks(plan, session),
     unmount: (server, volume) => unmount(session, server, volume),
     settle() {
@@ -66,15 +66,15 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
   };
 }
 
-const hasLocalData = ({ places, job }: Plan, service: string): boolean =>
-  job.targets.some((one) => one.kind === 'load' && one.services.includes(service)) ||
+const hasLocalData = ({ places, request }: RestorePlan, service: string): boolean =>
+  request.targets.some((one) => one.kind === 'load' && one.services.includes(service)) ||
   places.some(
     ({ entries, services, isShare }) => entries.length > 0 && !isShare && services.includes(service),
   );
 
 /** Returns the services that keep their constraint: their own would let them start on a node without their data. */
-export const tiedServices = (plan: Plan): ServiceFacts[] =>
-  servicesOf(holdingSidecars(plan.job)).filter(
+export const tiedServices = (plan: RestorePlan): ServiceFacts[] =>
+  servicesOf(holdingSidecars(plan.request)).filter(
     (one) => hasLocalData(plan, one.fullName) && membersFor(one, plan.placement.members).length > 1,
   );
 
@@ -88,8 +88,8 @@ function heldBack(stack: StackFacts, { addedVolumes }: Session): object {
 }
 
 /** With `--only`, no stack is deployed: that would update the other services, too. */
-async function mountAdded({ job }: Plan, { swarm }: Session): Promise<void> {
-  for (const [service, added] of addedVolumes(job.targets))
+async function mountAdded({ request }: RestorePlan, { swarm }: Session): Promise<void> {
+  for (const [service, added] of addedVolumes(request.targets))
     await editMounts(swarm, service, (mounts) => [
       ...mounts.filter(({ Target }) => ![...added.values()].some((path) => path === Target)),
       ...[...added].map(([Source, Target]) => ({ Type: 'volume' as const, Source, Target })),
@@ -117,7 +117,10 @@ const editMounts = (
   editContainer(swarm, service, (spec) => ({ ...spec, Mounts: edit(spec.Mounts ?? []) }));
 
 /** With `--only`, the services stay, and are held back. */
-async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm }: Session): Promise<void> {
+async function endTasks(
+  { request, survey, placement: { machines } }: RestorePlan,
+  { swarm }: Session,
+): Promise<void> {
   const { services, nodes } = machines[0].engine;
   const names = [...survey.scope.stopped];
   for (const { ID, Spec } of await services.list()) {
@@ -125,7 +128,7 @@ async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm 
     const isReader =
       Spec.TaskTemplate.ContainerSpec?.Image === swarm.imageOf('tools') &&
       names.some((name) => Spec.Name.startsWith(name));
-    if (names.includes(Spec.Name) ? !job.only : isReader) await ignoreNotFound(services.remove(ID));
+    if (names.includes(Spec.Name) ? !request.only : isReader) await ignoreNotFound(services.remove(ID));
   }
   const isOwn = (label: string): boolean => names.map(startLabel).includes(label);
   for (const { ID, Spec } of await nodes.list())
@@ -134,7 +137,7 @@ async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm 
         ...spec,
         Labels: Object.fromEntries(Object.entries(Labels).filter(([label]) => !isOwn(label))),
       }));
-  for (const { Spec } of job.only ? await services.list() : [])
+  for (const { Spec } of request.only ? await services.list() : [])
     if (names.includes(Spec.Name)) {
       await holdService(machines[0].engine, Spec);
       // Tasks that an earlier restore has started have the constraint already, so Swarm sees no change.
@@ -143,8 +146,10 @@ async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm 
   // An update that starts the new task first would never end the old one.
   const stopTasks = async (machine: Machine): Promise<unknown[]> => {
     const all = await listOfService(machine.engine);
-    const left = all.filter((one) => isDefined(one, job) && names.includes(serviceOf(one)) && isAlive(one));
-    if (job.only) await stopContainers(job, machine, left);
+    const left = all.filter(
+      (one) => isDefined(one, request) && names.includes(serviceOf(one)) && isAlive(one),
+    );
+    if (request.only) await stopContainers(request, machine, left);
     return left;
   };
   await waitUntil(

@@ -16,14 +16,14 @@ const folderOf = ({ project, files: [file = ''] }: StackFacts): string => projec
 
 /** @param overlay one more compose file, as data, on the standard input */
 const run = (
-  { job, machine, stack }: Deployed,
+  { request, machine, stack }: Deployed,
   [program = '', ...words]: readonly string[],
   overlay?: object,
 ): Promise<string> =>
   runProgram(program, words, {
     cwd: folderOf(stack),
     extendEnv: false,
-    env: { ...environmentIn(folderOf(stack), job.env), ...engineEnvironment(machine.host) },
+    env: { ...environmentIn(folderOf(stack), request.env), ...engineEnvironment(machine.host) },
     cancelSignal: currentSignal(),
     ...(overlay && { input: asComposeFile(overlay) }),
   });
@@ -72,10 +72,10 @@ export const AS_WRITTEN: ComposeFiles = {
 };
 
 /** Returns a line that works in any folder. It has no value of the drill's variables, and gets them from the drill. */
-function typed({ job, machine, stack }: Deployed, argv: readonly string[], overlay?: object): string {
-  const print = `${programFrom(PROJECT)} ${commandLine(['restore', relative(PROJECT, job.file), '--print-env'])}`;
+function typed({ request, machine, stack }: Deployed, argv: readonly string[], overlay?: object): string {
+  const print = `${programFrom(PROJECT)} ${commandLine(['restore', relative(PROJECT, request.file), '--print-env'])}`;
   const values =
-    Object.keys(job.env).length === 0
+    Object.keys(request.env).length === 0
       ? []
       : [commandLine(['cd', PROJECT]), `values=$(${print})`, 'eval "$values"'];
   const parts = new Set([

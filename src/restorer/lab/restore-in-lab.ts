@@ -16,8 +16,8 @@ import { DrillError, labFailure } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import type { FillingOptions } from '../change/fill.ts';
 import type { FoundBackup } from '../found-backup.ts';
-import { type Job, jobOf } from '../plan/job.ts';
-import { makePlan, type Plan } from '../plan/plan.ts';
+import { type RestoreRequest, requestOf } from '../plan/request.ts';
+import { makePlan, type RestorePlan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
 import {
   recordDone,
@@ -52,10 +52,10 @@ export async function restoreInLab(
     step('plan the restore', () => planInLab(read, lab, found, only)),
     only ? [] : prepareFiles(lab, found),
   ]);
-  const { job, session, deployment, data, remarks } = await runSteps(plan, options);
+  const { request, session, deployment, data, remarks } = await runSteps(plan, options);
   await beforeStart?.({ ...lab, deployment, composeUp: session.composeUp });
   await startOthers(session, options.limit);
-  const started = startedServices(job).map(({ fullName }) => fullName);
+  const started = startedServices(request).map(({ fullName }) => fullName);
   return {
     data: { ...data, differences: [...changes, ...data.differences, ...remarks] },
     waiting: [...plan.survey.scope.stopped].filter(
@@ -68,14 +68,14 @@ async function planInLab(
   read: ReadDrill,
   lab: Session,
   found: FoundBackup,
-  only: Job['only'],
-): Promise<Plan> {
+  only: RestoreRequest['only'],
+): Promise<RestorePlan> {
   const stored = found.stored.filter(({ target }) => only?.has(target.name) ?? true);
   const [plain, machines] = await Promise.all([
-    jobOf(toDrillFile(read.file).name, read, { ...found, stored }),
+    requestOf(toDrillFile(read.file).name, read, { ...found, stored }),
     openLabMachines(lab),
   ]);
-  const job: Job = {
+  const request: RestoreRequest = {
     ...plain,
     files: filesInLab(lab),
     acceptsTestValues: true,
@@ -83,10 +83,10 @@ async function planInLab(
     setsAside: only !== undefined,
     only,
   };
-  return requireAgreed(await makePlan(job, machines, { history: [], state: undefined, silent: [] }));
+  return requireAgreed(await makePlan(request, machines, { history: [], state: undefined, silent: [] }));
 }
 
-function requireAgreed(plan: Plan): Plan {
+function requireAgreed(plan: RestorePlan): RestorePlan {
   const refusal = plan.sections.flatMap(({ rows }) => rows).find(({ state }) => state === 'stop');
   if (refusal)
     throw (
@@ -108,7 +108,7 @@ const prepareFiles = (lab: Session, { externals }: FoundBackup): Promise<string[
   orchestratorOf(lab).hasNodes ? describeStackChanges(lab) : prepareProjects(lab, externals);
 
 /** After a failure, the containers stay, so that the drill can collect their logs. */
-async function runSteps(plan: Plan, options: FillingOptions): Promise<RestoredTargets> {
+async function runSteps(plan: RestorePlan, options: FillingOptions): Promise<RestoredTargets> {
   // The rollback script is for the lab, and must not be found later.
   await using reports = await mkdtempDisposable(join(tmpdir(), 'swarm-drill-rollback-'));
   const progress: RestoreProgress = { helpers: [] };

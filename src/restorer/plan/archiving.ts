@@ -7,7 +7,7 @@ import { textOf } from '../../project/compose/raw.ts';
 import { isPhysical } from '../../project/drill-file/load-target.ts';
 import { readText } from '../../support/read-text.ts';
 import type { Purpose } from '../machine/record.ts';
-import { type Job, stackOf } from './job.ts';
+import { type RestoreRequest, stackOf } from './request.ts';
 import { note, type Row } from './row.ts';
 import { startedServices } from './services.ts';
 import type { Survey } from './survey.ts';
@@ -18,20 +18,20 @@ export interface Archiver {
 }
 
 /** Returns the started servers of a kind that can archive. */
-export const listArchivers = (job: Job): Archiver[] =>
-  startedServices(job).flatMap((service) => {
+export const listArchivers = (request: RestoreRequest): Archiver[] =>
+  startedServices(request).flatMap((service) => {
     const archiving = databaseOf(service)?.archiving;
     return archiving ? { service, archiving } : [];
   });
 
 /** Whether the server continues the log of the archive. One that loads a dump or a copy of its files writes the same names again. */
-export const continuesArchive = ({ targets }: Job, service: ServiceFacts): boolean =>
+export const continuesArchive = ({ targets }: RestoreRequest, service: ServiceFacts): boolean =>
   targets.some((one) => one.kind === 'load' && one.service === service && isPhysical(one));
 
 /** What only the image or the restored files show is found just before the server starts: see `guardArchiving`. */
-export async function findArchiving(job: Job): Promise<ServiceFacts[]> {
-  const found = listArchivers(job).map(async (one) =>
-    continuesArchive(job, one.service) || (await readSettings(job, one)).some(one.archiving.isSetIn)
+export async function findArchiving(request: RestoreRequest): Promise<ServiceFacts[]> {
+  const found = listArchivers(request).map(async (one) =>
+    continuesArchive(request, one.service) || (await readSettings(request, one)).some(one.archiving.isSetIn)
       ? [one.service]
       : [],
   );
@@ -39,14 +39,14 @@ export async function findArchiving(job: Job): Promise<ServiceFacts[]> {
 }
 
 /** Returns its command and variables, the files that it mounts, and the configuration in a copy of its data directory. */
-async function readSettings(job: Job, { service, archiving }: Archiver): Promise<string[]> {
-  const stack = stackOf(service, job);
+async function readSettings(request: RestoreRequest, { service, archiving }: Archiver): Promise<string[]> {
+  const stack = stackOf(service, request);
   const configs = stack.configs.filter(({ name }) => service.configs.includes(name));
   const mounted = [
     ...configs.flatMap(({ file }) => file ?? []),
     ...service.mounts.flatMap(({ kind, source }) => (kind === 'bind' ? source : [])),
   ].map((file) => readText(hereOf(stack, file), { bytes: 2 ** 20, of: 'a configuration file' }));
-  const copied = job.found.stored.flatMap(({ target, item: { location } }) =>
+  const copied = request.found.stored.flatMap(({ target, item: { location } }) =>
     target.kind === 'files' && target.services.includes(service.fullName) && location
       ? Iterator.from(location.below ?? [])
           .filter(({ type, path }) => type === 'file' && archiving.settingsFile.test(path))
@@ -64,16 +64,16 @@ async function readSettings(job: Job, { service, archiving }: Archiver): Promise
 }
 
 interface Situation {
-  readonly job: Job;
+  readonly request: RestoreRequest;
   readonly survey: Survey;
 }
 
 /** Returns undefined if only the user knows. A project that already runs on the machine is production, unless a trial has put it there. */
-export function purposeOf({ job, survey: { inUse, machines } }: Situation): Purpose | undefined {
-  if (job.purpose) return job.purpose;
+export function purposeOf({ request, survey: { inUse, machines } }: Situation): Purpose | undefined {
+  if (request.purpose) return request.purpose;
   if (machines.some(({ lastPurpose }) => lastPurpose === 'trial')) return undefined;
   const isRetry = machines.some(({ record }) => record?.purpose === 'replacement');
-  const servers = listArchivers(job).map(({ service }) => service.fullName);
+  const servers = listArchivers(request).map(({ service }) => service.fullName);
   const hasServerData = machines.some(({ places }) =>
     places.some(
       ({ has, services }) => has === 'data of the user' && services.some((one) => servers.includes(one)),
@@ -87,7 +87,7 @@ export const STATE_PURPOSE =
 
 export function describeArchiving(plan: Situation & { readonly archiving: readonly ServiceFacts[] }): Row[] {
   const purpose = purposeOf(plan);
-  return listArchivers(plan.job)
+  return listArchivers(plan.request)
     .filter(({ service }) => plan.archiving.includes(service))
     .map(({ service, archiving: { words } }) => {
       if (purpose === 'trial')
@@ -104,7 +104,7 @@ export function describeArchiving(plan: Situation & { readonly archiving: readon
       return note(
         service.name,
         `${words.archives} into production's repository as soon as it starts`,
-        plan.job.purpose ? undefined : 'If this machine is not production, add --trial.',
+        plan.request.purpose ? undefined : 'If this machine is not production, add --trial.',
       );
     });
 }

@@ -4,12 +4,12 @@ import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { formatRoughly } from '../../support/size.ts';
 import { formatAge } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
-import { describeBackup, type Job } from './job.ts';
+import { describeBackup, type RestoreRequest } from './request.ts';
 import { note, ok, type Row } from './row.ts';
 
 export const ageOf = (time: Date | string): number => (Date.now() - Number(new Date(time))) / 1000;
 
-async function describeTarget({ found, drill: { rpo } }: Job, one: StoredTarget): Promise<Row> {
+async function describeTarget({ found, drill: { rpo } }: RestoreRequest, one: StoredTarget): Promise<Row> {
   const { changedAt, bytes, doubts } = one.item;
   const age = ageOf(changedAt);
   const limit = found.at === undefined ? await findPassedLimit(one.item, age, rpo) : undefined;
@@ -25,13 +25,13 @@ async function describeTarget({ found, drill: { rpo } }: Job, one: StoredTarget)
   return (said.length > 1 ? note : ok)(one.target.name, said.join('; '));
 }
 
-export async function describeFound(job: Job): Promise<Row[]> {
-  const { stored, swarm, externals } = job.found;
+export async function describeFound(request: RestoreRequest): Promise<Row[]> {
+  const { stored, swarm, externals } = request.found;
   return [
     ...[...new Set(stored.map(({ store }) => store.name))].map((name) =>
       ok('backup source', `${name} can be read`),
     ),
-    ...(await Promise.all(stored.map((one) => describeTarget(job, one)))),
+    ...(await Promise.all(stored.map((one) => describeTarget(request, one)))),
     ...(swarm
       ? [
           ok(

@@ -3,13 +3,13 @@ import { lstat, realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
 import { findRepository, readClone } from '../../project/mounts/clone.ts';
 import { isWithin, PLACEHOLDER } from '../../project/mounts/project.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 
 /** Sizes by relative path. */
 export type Committed = ReadonlyMap<string, number>;
 
 /** Returns the files that are as in the project's last commit; none if git can't be asked. */
-export async function listCommitted({ base }: Job, source: string): Promise<Committed> {
+export async function listCommitted({ base }: RestoreRequest, source: string): Promise<Committed> {
   if (!source.startsWith('/')) return new Map();
   try {
     const real = await realpath(source);

@@ -21,7 +21,7 @@ import type { Finding } from '../../model/finding.ts';
 import { findKept, type KeptPlace } from '../../project/mounts/kept.ts';
 import { reasonOf } from '../../support/errors.ts';
 import { yamlLine } from '../../support/yaml.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { note, type Row } from './row.ts';
 
 export type Gap = JudgedGap & {
@@ -32,16 +32,16 @@ export type Gap = JudgedGap & {
   readonly fix: string;
 };
 
-export async function findGaps(job: Job): Promise<Gap[]> {
-  const { missingEntries, unused = [] } = job.found;
+export async function findGaps(request: RestoreRequest): Promise<Gap[]> {
+  const { missingEntries, unused = [] } = request.found;
   const searched = await Promise.all(
-    job.stacks.flatMap((stack) => {
-      const nearby = searchNearby(job.found.stored, stack);
-      return [findLeftOut(job, stack, nearby), findDeclared(job, stack, nearby)];
+    request.stacks.flatMap((stack) => {
+      const nearby = searchNearby(request.found.stored, stack);
+      return [findLeftOut(request, stack, nearby), findDeclared(request, stack, nearby)];
     }),
   );
   return [
-    ...missingEntries.map((entry) => gapOfMissing(entry, job)),
+    ...missingEntries.map((entry) => gapOfMissing(entry, request)),
     ...unused.filter(({ isNeeded }) => isNeeded).map(gapOfUnused),
     ...searched.flat(),
   ];
@@ -50,7 +50,7 @@ export async function findGaps(job: Job): Promise<Gap[]> {
 export const describeGaps = (gaps: readonly Gap[]): Row[] =>
   gaps.map(({ name, reason, fix }) => note(name, `not restored: ${reason}`, fix));
 
-function gapOfMissing(entry: MissingEntry, { stacks }: Job): Gap {
+function gapOfMissing(entry: MissingEntry, { stacks }: RestoreRequest): Gap {
   const { name, services, why } = entry.target;
   const params = { subject: nameInDrill(entry, stacks), target: { name, services, why } };
   return {
@@ -71,8 +71,8 @@ const gapOfUnused = (unused: Unused): Gap => ({
 });
 
 /** A drill requires no entry for a mount that only services of `leave-out` use. */
-async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise<Gap[]> {
-  const { targets, leftOut, found } = job;
+async function findLeftOut(request: RestoreRequest, stack: StackFacts, nearby: Search): Promise<Gap[]> {
+  const { targets, leftOut, found } = request;
   if (!stack.services.some(({ fullName }) => leftOut.has(fullName))) return [];
   const { withoutEntry } = await sortPlaces([stack], {
     targets,
@@ -88,7 +88,7 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
   const gaps = places
     .filter((place) => !isBackupInput(place))
     .map(async (place): Promise<Gap[]> => {
-      const name = entryNameOf(place, stack, job);
+      const name = entryNameOf(place, stack, request);
       const about = { subject: name, service: place.service.name };
       const gap = (reason: string, finding: Finding, fix: string): Gap[] => [
         {
@@ -108,7 +108,7 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
         return gap(
           WHY_GAP.leftOut(params),
           foundGap('left-out-data-not-restored', params),
-          data.isDump ? loadDump : adviseEntry(name, data, job),
+          data.isDump ? loadDump : adviseEntry(name, data, request),
         );
       } catch (error) {
         const params = { ...about, error: reasonOf(error) };
@@ -126,23 +126,23 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
 const isBackupInput = ({ role, service, name }: KeptPlace): boolean =>
   role === 'backup' && service.mounts.some(({ source, readOnly }) => source === name && readOnly);
 
-async function findDeclared(job: Job, stack: StackFacts, nearby: Search): Promise<Gap[]> {
+async function findDeclared(request: RestoreRequest, stack: StackFacts, nearby: Search): Promise<Gap[]> {
   const gaps = findKept(stack).map(async (place): Promise<Gap[]> => {
-    const entries = job.targets.filter((target) => isAbout(target, place, stack));
+    const entries = request.targets.filter((target) => isAbout(target, place, stack));
     const isDeclared = entries.length > 0 && entries.every(({ kind }) => kind === 'empty');
     if (!isDeclared || place.kind === 'anonymous' || place.isInMemory) return [];
     // This gap is only a remark, so a failed listing must not stop the restore.
     const data = await nearby(place).catch(() => undefined);
     if (!data) return [];
-    const name = entryNameOf(place, stack, job);
+    const name = entryNameOf(place, stack, request);
     const reason = `the drill declares it \`empty\`, but the backup has files for it at ${data.pattern}`;
-    return [{ name, isDeclared, reason, fix: adviseEntry(name, data, job) }];
+    return [{ name, isDeclared, reason, fix: adviseEntry(name, data, request) }];
   });
   return (await Promise.all(gaps)).flat();
 }
 
 /** Returns the full name of a volume if a service with the same name has an entry already. */
-function entryNameOf(place: KeptPlace, stack: StackFacts, { stacks, targets }: Job): string {
+function entryNameOf(place: KeptPlace, stack: StackFacts, { stacks, targets }: RestoreRequest): string {
   const name = nameInDrill({ name: place.name, isOfProject: false, stack }, stacks);
   const isTaken = targets.some((one) => one.name === name && 'service' in one);
   return stack.volumes.find((volume) => isTaken && volume.name === name)?.fullName ?? name;
@@ -152,7 +152,7 @@ function entryNameOf(place: KeptPlace, stack: StackFacts, { stacks, targets }: J
 function adviseEntry(
   name: string,
   { pattern, beside: { target }, isSeparate }: FoundData,
-  { drill }: Job,
+  { drill }: RestoreRequest,
 ): string {
   const advice = `To restore it, write \`${yamlLine({ [name]: { files: pattern } })}\` in \`restore\``;
   if (isSeparate) return `${advice}, with a \`from\` that selects its archive or snapshot.`;

@@ -10,7 +10,7 @@ import { referenceOf } from '../../lab/named/sources.ts';
 import type { ServiceFacts } from '../../project/compose/facts.ts';
 import type { DrillError } from '../../support/errors.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { note, ok, type Row, stop } from './row.ts';
 
 type Way =
@@ -27,7 +27,7 @@ export type PlannedImage = Way & {
 
 /** @param waiting the services that the owner starts after the restore */
 export const planImages = (
-  job: Job,
+  request: RestoreRequest,
   machine: Machine,
   started: readonly ServiceFacts[],
   waiting: readonly ServiceFacts[],
@@ -35,7 +35,7 @@ export const planImages = (
   Promise.all(
     listImages([...started, ...waiting]).map(async ({ name, service }) => {
       const isOptional = !started.some(({ image }) => image === service.image);
-      const { row, ...way } = await findWay(job, machine, service, name);
+      const { row, ...way } = await findWay(request, machine, service, name);
       const isMissed = isOptional && row.state === 'stop';
       const shown = isMissed
         ? note(row.subject, `${row.detail}. ${service.name} needs it to start`, row.fix)
@@ -49,7 +49,7 @@ export const planImages = (
  * @returns `pulled`: the images that the new machine has to get from a registry
  */
 export async function forecastImages(
-  job: Job,
+  request: RestoreRequest,
   services: readonly ServiceFacts[],
 ): Promise<{ rows: Row[]; pulled: string[] }> {
   const rows: Row[] = [];
@@ -57,7 +57,7 @@ export async function forecastImages(
   for (const { name, service } of listImages(services)) {
     const { built } = service.inProject ?? {};
     if (built && !built.lacksDockerfile) continue;
-    const { archived } = await searchArchives(job, name, platformOf(process.arch));
+    const { archived } = await searchArchives(request, name, platformOf(process.arch));
     if (!archived && built?.mayBePulled === false) rows.push(refuseUnbuildable(name));
     else if (!archived) pulled.push(name.local);
     else if (!canBeLoaded(name)) rows.push(refusePinned(name));
@@ -94,7 +94,11 @@ interface ArchiveSearch {
   readonly reasons: readonly string[];
 }
 
-async function searchArchives({ images }: Job, name: ImageName, platform: string): Promise<ArchiveSearch> {
+async function searchArchives(
+  { images }: RestoreRequest,
+  name: ImageName,
+  platform: string,
+): Promise<ArchiveSearch> {
   const reasons: string[] = [];
   for (const path of images[0]?.archives ?? []) {
     const list = await listArchive(path).catch((error: DrillError) => error);
@@ -106,7 +110,7 @@ async function searchArchives({ images }: Job, name: ImageName, platform: string
 }
 
 async function findWay(
-  job: Job,
+  request: RestoreRequest,
   { engine, info }: Machine,
   service: ServiceFacts,
   name: ImageName,
@@ -115,7 +119,7 @@ async function findWay(
   const reference = referenceOf(name);
   if (await ignoreNotFound(engine.images.inspect(reference)))
     return { from: 'engine', row: ok(subject, 'already present in the Docker engine') };
-  const { archived, reasons } = await searchArchives(job, name, platformOf(info.Architecture));
+  const { archived, reasons } = await searchArchives(request, name, platformOf(info.Architecture));
   if (archived && canBeLoaded(name))
     return { from: 'archive', ...archived, row: ok(subject, `will be loaded from ${archived.path}`) };
   const { built } = service.inProject ?? {};

@@ -5,17 +5,17 @@ import { readMounted } from '../../project/sidecars/mounted-files.ts';
 import { readEntry } from '../../sources/read-entry.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
-import { type Job, stackOf } from './job.ts';
+import { type RestoreRequest, stackOf } from './request.ts';
 import { note, type Row, stop } from './row.ts';
 
 /** A backup that can't be read from here gets a note: its tool asks the same again, before any service starts. */
-export async function inspectBackups(job: Job): Promise<Row[]> {
+export async function inspectBackups(request: RestoreRequest): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const { target, item } of job.found.stored) {
+  for (const { target, item } of request.found.stored) {
     if (target.kind !== 'load' || isTyped(target.by) || !target.by.inspect) continue;
     try {
       const folder = item.asFolder ? await item.asFolder() : item;
-      await target.by.inspect(openBackup(target, folder, job));
+      await target.by.inspect(openBackup(target, folder, request));
     } catch (error) {
       rows.push(
         error instanceof DrillError && ['usage', 'stray-timeline'].includes(error.code)
@@ -31,14 +31,18 @@ export async function inspectBackups(job: Job): Promise<Row[]> {
   return rows;
 }
 
-function openBackup({ service, into, timeline }: LoadTarget, item: StoredItem, job: Job): StoredBackup {
+function openBackup(
+  { service, into, timeline }: LoadTarget,
+  item: StoredItem,
+  request: RestoreRequest,
+): StoredBackup {
   return {
     service,
     into,
     timeline,
     path: item.path,
     entries: item.entries,
-    readMounted: (path) => readMounted(path, service, stackOf(service, job)),
+    readMounted: (path) => readMounted(path, service, stackOf(service, request)),
     read: (path) => readEntry(item, path),
   };
 }

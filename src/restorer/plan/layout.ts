@@ -4,18 +4,18 @@ import { posix } from 'node:path';
 import { adviseOnUnused, describeUnused } from '../../pipeline/locate/wording/unused.ts';
 import { isFromBackup } from '../../project/drill-file/targets.ts';
 import { isWithin } from '../../project/mounts/project.ts';
-import { isSelected, type Job } from './job.ts';
+import { isSelected, type RestoreRequest } from './request.ts';
 import { describePlace, locate, type Place, sourcesOf } from './places.ts';
 import { type Row, stop } from './row.ts';
 
-export const judgeLayout = (job: Job, places: readonly Place[]): Row[] => [
-  ...places.filter(({ role }) => role === 'data').flatMap((place) => judgeNeeded(job, place, places)),
-  ...judgeSelection(job, places),
+export const judgeLayout = (request: RestoreRequest, places: readonly Place[]): Row[] => [
+  ...places.filter(({ role }) => role === 'data').flatMap((place) => judgeNeeded(request, place, places)),
+  ...judgeSelection(request, places),
 ];
 
-function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
+function judgeNeeded(request: RestoreRequest, place: Place, places: readonly Place[]): Row[] {
   const { source, entries, keep } = place;
-  if (job.needed.includes(source) && existsSync(source))
+  if (request.needed.includes(source) && existsSync(source))
     return [
       stop(
         source,
@@ -23,9 +23,9 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
         'To keep the existing files, set the restore target of this path to `{ project: <reason> }` in the drill file, which means "use the files of the project directory, not the backup". To restore the data, choose another host path for it, in both the compose file and the drill file.',
       ),
     ];
-  return job.targets.flatMap((target) => {
+  return request.targets.flatMap((target) => {
     if (target.kind !== 'load' || !entries.includes(target.name)) return [];
-    const written = sourcesOf(target, job).map((one) => locate(one, places));
+    const written = sourcesOf(target, request).map((one) => locate(one, places));
     return keep
       .map((path) => posix.join(source, path))
       .filter((path) => written.some((directory) => isWithin(path, directory)))
@@ -40,19 +40,19 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
 }
 
 /** A target is set aside as a whole. */
-function judgeSelection(job: Job, places: readonly Place[]): Row[] {
-  if (!job.only) return [];
+function judgeSelection(request: RestoreRequest, places: readonly Place[]): Row[] {
+  if (!request.only) return [];
   const filled = places.filter(({ role }) => role === 'data');
   const containing = (source: string): Place | undefined =>
     filled.find((place) => isWithin(locate(source, places), place.source));
-  const servers = job.found.stored.flatMap(({ target }) =>
+  const servers = request.found.stored.flatMap(({ target }) =>
     target.kind === 'dump' && !target.file ? target.service : [],
   );
-  const ofEntries = job.targets
+  const ofEntries = request.targets
     .filter(isFromBackup)
-    .filter((target) => !isSelected(job, target))
+    .filter((target) => !isSelected(request, target))
     .flatMap((target) => {
-      const [place] = sourcesOf(target, job).flatMap((source) => containing(source) ?? []);
+      const [place] = sourcesOf(target, request).flatMap((source) => containing(source) ?? []);
       const server = servers.find((one) => target.kind === 'dump' && !target.file && one === target.service);
       const subject = place ? describePlace(place) : server?.name;
       return subject === undefined
@@ -63,7 +63,7 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
             `Add --only ${target.name}.`,
           );
     });
-  const withoutEntry = job.found.missingEntries.flatMap(({ name, stack, text }) => {
+  const withoutEntry = request.found.missingEntries.flatMap(({ name, stack, text }) => {
     const source = stack.volumes.find((one) => one.name === name)?.fullName ?? name;
     const place = filled.find((one) => [one.source, one.volume?.Name].includes(source));
     return place
@@ -74,7 +74,7 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
         )
       : [];
   });
-  const unrestored = (job.found.unused ?? [])
+  const unrestored = (request.found.unused ?? [])
     .filter(({ isNeeded }) => isNeeded)
     .map((one) =>
       stop(

@@ -8,7 +8,7 @@ import { sha256 } from '../../support/sha256.ts';
 import type { Contents } from '../machine/look.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { FoundRecord, Records } from '../machine/read-records.ts';
-import { hasService, type Job } from './job.ts';
+import { hasService, type RestoreRequest } from './request.ts';
 import type { Place } from './places.ts';
 
 interface Created {
@@ -20,17 +20,17 @@ interface Created {
 
 /** Whether an unfinished restore has created this container or service. */
 export function isCreatedByRestore(
-  job: Job,
+  request: RestoreRequest,
   record: FoundRecord | undefined,
   { id, service, createdAt }: Created,
 ): boolean {
   if (!record || !isFromTimeOf(record, id, createdAt)) return false;
-  return record.stage === 'starting' ? hasService(job, service) : earlyServices(job).has(service);
+  return record.stage === 'starting' ? hasService(request, service) : earlyServices(request).has(service);
 }
 
 /** Whether the same command has started it for another project, or the unfinished restore of one has. */
 export function isStartedByOtherRestore(
-  { finishedBefore = [] }: Job,
+  { finishedBefore = [] }: RestoreRequest,
   { subject }: Machine,
   { all }: Records,
   { Id, Created, Labels }: ContainerSummary,
@@ -63,11 +63,11 @@ export function isLeftover(
 
 /** Returns the only entry of a directory that gets nothing but files. Only such work is ever reused. */
 export function plainFilesOf(
-  job: Job,
+  request: RestoreRequest,
   { entries, isFile, keep }: Place,
 ): StoredTarget<FilesTarget> | undefined {
   if (isFile || keep.length > 0 || entries.length !== 1) return undefined;
-  return job.found.stored.find(
+  return request.found.stored.find(
     (one): one is StoredTarget<FilesTarget> => one.target.kind === 'files' && one.target.name === entries[0],
   );
 }
@@ -75,21 +75,21 @@ export function plainFilesOf(
 export const backupIdOf = ({ store, item }: StoredTarget): string =>
   sha256(JSON.stringify([store.name, item.pointName, item.path, item.changedAt, item.bytes]));
 
-/** The key of `Job.restoredInThisRun`. */
+/** The key of `RestoreRequest.restoredInThisRun`. */
 export const keyInRun = ({ name }: Machine, { source }: Place, stored: StoredTarget): string =>
   `${name} ${source} ${backupIdOf(stored)}`;
 
 /** Returns the project whose restore has filled this very directory from the same backup, if nothing has changed in it since. */
 export function restoredBy(
-  job: Job,
+  request: RestoreRequest,
   machine: Machine,
   place: Place,
   { identity, changedAt }: Contents,
   records: Records,
 ): string | undefined {
-  const [stored, filled] = [plainFilesOf(job, place), records.filled.get(place.source)];
+  const [stored, filled] = [plainFilesOf(request, place), records.filled.get(place.source)];
   if (!stored || filled?.identity !== identity || filled.backup !== backupIdOf(stored)) return undefined;
   // The project before this one may have started, and written to it.
-  const isOfThisRun = job.restoredInThisRun?.has(keyInRun(machine, place, stored));
+  const isOfThisRun = request.restoredInThisRun?.has(keyInRun(machine, place, stored));
   return isOfThisRun || changedAt <= filled.at ? filled.subject : undefined;
 }

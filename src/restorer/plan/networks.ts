@@ -5,13 +5,13 @@ import { externalNetworksOf } from '../../pipeline/deploy/externals.ts';
 import { PROJECT_LABEL } from '../../lab/swarm/service/containers.ts';
 import { STACK_LABEL } from '../../lab/swarm/service/service-spec.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { ok, type Row, stop } from './row.ts';
 
 const KEY_LABEL = 'com.docker.compose.network';
 
 /** Returns the missing external networks that another project defines, as that project would create them. */
-export const providedNetworks = ({ stacks, providers = [] }: Job): NetworkSpec[] =>
+export const providedNetworks = ({ stacks, providers = [] }: RestoreRequest): NetworkSpec[] =>
   providers.flatMap((stack) =>
     stack.networks
       .filter(({ isExternal, fullName }) => !isExternal && externalNetworksOf(stacks).includes(fullName))
@@ -42,13 +42,13 @@ export const providedNetworks = ({ stacks, providers = [] }: Job): NetworkSpec[]
       })),
   );
 
-export async function judgeNetworks(job: Job, machine: Machine): Promise<Row[]> {
+export async function judgeNetworks(request: RestoreRequest, machine: Machine): Promise<Row[]> {
   const existing = await machine.engine.networks.list();
-  const own = job.stacks.flatMap(({ project, networks }) =>
+  const own = request.stacks.flatMap(({ project, networks }) =>
     project ? networks.filter(({ isExternal }) => !isExternal) : [],
   );
   return [
-    ...providedNetworks(job).map(({ Name, Labels }) =>
+    ...providedNetworks(request).map(({ Name, Labels }) =>
       ok(`network ${Name}`, `is created as ${Labels?.[PROJECT_LABEL] ?? Labels?.[STACK_LABEL]} defines it`),
     ),
     ...own

@@ -9,7 +9,7 @@ import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { anonymousVolume } from '../../project/mounts/lookup.ts';
 import { serviceOf } from '../../lab/swarm/service/containers.ts';
 import { dockerOn } from '../machine/machine.ts';
-import { hasService, isSelected, type Job } from './job.ts';
+import { hasService, isSelected, type RestoreRequest } from './request.ts';
 import { listRunning, type Placement } from './placement.ts';
 import { note, type Row, stop } from './row.ts';
 import { isDefined, type SeenMachine, type Survey } from './survey.ts';
@@ -17,13 +17,17 @@ import { isDefined, type SeenMachine, type Survey } from './survey.ts';
 export const SET_ASIDE =
   'Check that this is the right machine. If so, add --set-aside: the restore then keeps the existing data under another name, and writes a rollback script.';
 
-export async function judgeUse(job: Job, survey: Survey, placement: Placement): Promise<Row[]> {
+export async function judgeUse(
+  request: RestoreRequest,
+  survey: Survey,
+  placement: Placement,
+): Promise<Row[]> {
   const { inUse, machines, scope } = survey;
-  const { creates: subject, hasNodes } = orchestratorOf(job);
-  if (inUse.length > 0 && !job.setsAside)
+  const { creates: subject, hasNodes } = orchestratorOf(request);
+  if (inUse.length > 0 && !request.setsAside)
     return [stop(subject, `already exist: ${inUse.join(', ')}`, SET_ASIDE)];
   const containers = machines.flatMap((seen) => seen.containers);
-  const defined = containers.filter((one) => isDefined(one, job));
+  const defined = containers.filter((one) => isDefined(one, request));
   const replaced = defined.filter((one) => scope.replaced.has(serviceOf(one)));
   const list = (what: string, some: readonly ContainerSummary[]): Row[] =>
     some.length === 0 ? [] : [note('containers', `${what}: ${some.map(containerName).sort().join(', ')}`)];
@@ -40,9 +44,9 @@ export async function judgeUse(job: Job, survey: Survey, placement: Placement): 
       'belong to no active service, and will be stopped',
       containers.filter((one) => !defined.includes(one)),
     ),
-    ...replaced.flatMap((one) => judgeUnselected(job, one)),
-    ...(await Promise.all(machines.map((seen) => judgeUnstoppable(job, seen)))).flat(),
-    ...(hasNodes ? await judgeStacks(job, survey, placement) : []),
+    ...replaced.flatMap((one) => judgeUnselected(request, one)),
+    ...(await Promise.all(machines.map((seen) => judgeUnstoppable(request, seen)))).flat(),
+    ...(hasNodes ? await judgeStacks(request, survey, placement) : []),
   ];
 }
 
@@ -57,10 +61,10 @@ export const unnamedVolumesOf = (container: ContainerSummary): Record<string, st
   );
 
 /** A new container does not get the anonymous volumes of the old one. */
-function judgeUnselected(job: Job, container: ContainerSummary): Row[] {
+function judgeUnselected(request: RestoreRequest, container: ContainerSummary): Row[] {
   const unnamed = unnamedVolumesOf(container);
-  return job.targets
-    .filter((target) => !isSelected(job, target))
+  return request.targets
+    .filter((target) => !isSelected(request, target))
     .filter((target) => {
       const added = [...(addedVolumes([target]).get(serviceOf(container)) ?? [])];
       const isServer =
@@ -80,9 +84,12 @@ function judgeUnselected(job: Job, container: ContainerSummary): Row[] {
 }
 
 /** Docker deletes a container of `run --rm` when it stops, and Swarm replaces a task at once. */
-async function judgeUnstoppable(job: Job, { machine, containers, places }: SeenMachine): Promise<Row[]> {
+async function judgeUnstoppable(
+  request: RestoreRequest,
+  { machine, containers, places }: SeenMachine,
+): Promise<Row[]> {
   const others = new Set([
-    ...containers.filter((one) => !(isDefined(one, job) && isOfSwarm(one))),
+    ...containers.filter((one) => !(isDefined(one, request) && isOfSwarm(one))),
     ...places.flatMap(({ writers }) => writers),
   ]);
   const rows = [...others].map(async (one) => {
@@ -105,19 +112,23 @@ async function judgeUnstoppable(job: Job, { machine, containers, places }: SeenM
   return (await Promise.all(rows)).flat();
 }
 
-async function judgeStacks(job: Job, { scope }: Survey, { machines, members }: Placement): Promise<Row[]> {
+async function judgeStacks(
+  request: RestoreRequest,
+  { scope }: Survey,
+  { machines, members }: Placement,
+): Promise<Row[]> {
   const needsStack = (names: readonly string[]): Row =>
     stop(
       '--only',
       `needs a deployed stack, and the swarm lacks ${names.join(', ')}`,
       'Restore without --only.',
     );
-  if (members.length === 0) return job.only ? [needsStack([...scope.stopped])] : [];
+  if (members.length === 0) return request.only ? [needsStack([...scope.stopped])] : [];
   const deployed = (await machines[0].engine.services.list()).map(({ Spec }) => Spec.Name);
-  const missing = [...scope.stopped].filter((name) => !deployed.includes(name) && !job.leftOut.has(name));
+  const missing = [...scope.stopped].filter((name) => !deployed.includes(name) && !request.leftOut.has(name));
   const running = (await listRunning(machines[0])).filter(({ service }) => scope.stopped.has(service));
   return [
-    ...(job.only && missing.length > 0 ? [needsStack(missing)] : []),
+    ...(request.only && missing.length > 0 ? [needsStack(missing)] : []),
     ...members
       .filter(({ ID }) => running.some(({ node }) => node === ID))
       .map(({ Description }) => Description.Hostname)
@@ -132,12 +143,12 @@ async function judgeStacks(job: Job, { scope }: Survey, { machines, members }: P
   ];
 }
 
-export function judgeNameConflicts(job: Job, seen: SeenMachine): Row[] {
-  const strangers = seen.strangers.filter((one) => !isDefined(one, job));
+export function judgeNameConflicts(request: RestoreRequest, seen: SeenMachine): Row[] {
+  const strangers = seen.strangers.filter((one) => !isDefined(one, request));
   return [
     // A dump must never be loaded into the database of a stack that is called like the project, or the other way round.
     ...strangers
-      .filter((one) => hasService(job, serviceOf(one)))
+      .filter((one) => hasService(request, serviceOf(one)))
       .map((one) =>
         stop(
           `container ${containerName(one)}`,
@@ -147,7 +158,7 @@ export function judgeNameConflicts(job: Job, seen: SeenMachine): Row[] {
       ),
     ...strangers
       .map(containerName)
-      .filter((name) => servicesOf(job).some(({ inProject }) => inProject?.hosts[0] === name))
+      .filter((name) => servicesOf(request).some(({ inProject }) => inProject?.hosts[0] === name))
       .map((name) =>
         stop(
           `container ${name}`,

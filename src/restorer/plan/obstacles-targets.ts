@@ -2,19 +2,19 @@
 import { containerName } from '../../lab/containers/volume.ts';
 import { isWithoutServer } from '../../databases/recognise.ts';
 import { formatRoughly } from '../../support/size.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { judgeNameConflicts, SET_ASIDE } from './obstacles-containers.ts';
 import { describePlace } from './places.ts';
 import { adviseRemoval } from './removal.ts';
 import { note, ok, type Row, stop } from './row.ts';
 import type { SeenMachine, SeenPlace } from './survey.ts';
 
-export function judgePlaces(job: Job, seen: SeenMachine): Row[] {
+export function judgePlaces(request: RestoreRequest, seen: SeenMachine): Row[] {
   return [
     ...seen.places.flatMap((place) => [
-      ...judgeWriters(job, seen, place),
-      ...judgeOtherFiles(job, place),
-      ...judgePlace(job, seen, place),
+      ...judgeWriters(request, seen, place),
+      ...judgeOtherFiles(request, place),
+      ...judgePlace(request, seen, place),
     ]),
     ...seen.needed
       .filter(({ isRedefined }) => isRedefined)
@@ -25,11 +25,11 @@ export function judgePlaces(job: Job, seen: SeenMachine): Row[] {
           'To get the settings of the compose file, save the data of the volume and remove the volume before you restore.',
         ),
       ),
-    ...judgeNameConflicts(job, seen),
+    ...judgeNameConflicts(request, seen),
   ];
 }
 
-function judgeWriters({ setsAside }: Job, { foreign }: SeenMachine, place: SeenPlace): Row[] {
+function judgeWriters({ setsAside }: RestoreRequest, { foreign }: SeenMachine, place: SeenPlace): Row[] {
   if (place.writers.length === 0) return [];
   const detail = `is in use by ${place.writers.map(containerName).join(', ')}`;
   return [
@@ -44,7 +44,7 @@ function judgeWriters({ setsAside }: Job, { foreign }: SeenMachine, place: SeenP
 }
 
 /** The volume of an embedded database is set aside as a whole. */
-function judgeOtherFiles({ only, targets }: Job, place: SeenPlace): Row[] {
+function judgeOtherFiles({ only, targets }: RestoreRequest, place: SeenPlace): Row[] {
   if (!only || place.isFile || place.has !== 'data of the user') return [];
   const own = targets.filter(({ name }) => place.entries.includes(name));
   const databases = own.flatMap(
@@ -66,7 +66,7 @@ function judgeOtherFiles({ only, targets }: Job, place: SeenPlace): Row[] {
   ];
 }
 
-function judgePlace(job: Job, seen: SeenMachine, place: SeenPlace): Row[] {
+function judgePlace(request: RestoreRequest, seen: SeenMachine, place: SeenPlace): Row[] {
   const { has, contents, entries, keep, isCopy } = place;
   const subject = describePlace(place);
   const purpose =
@@ -94,7 +94,7 @@ function judgePlace(job: Job, seen: SeenMachine, place: SeenPlace): Row[] {
       ),
     ];
   return [
-    job.setsAside
+    request.setsAside
       ? note(subject, `${describeData(place)}: will be set aside, and then ${gets}`)
       : stop(subject, describeData(place), SET_ASIDE),
   ];

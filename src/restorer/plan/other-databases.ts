@@ -11,7 +11,7 @@ import { isPhysical, isTyped, type LoadTarget } from '../../project/drill-file/l
 import type { DumpTarget } from '../../project/drill-file/targets.ts';
 import { count } from '../../support/count.ts';
 import { type ExistingServer, listDatabases } from '../machine/list-databases.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { unnamedVolumesOf } from './obstacles-containers.ts';
 import { note, type Row, stop } from './row.ts';
 import type { SeenMachine, Survey } from './survey.ts';
@@ -32,9 +32,12 @@ const mayHaveSome = (one: StoredTarget): one is Backup => {
   return runsSql(target.service) || dataStoreOf(target.service)?.databasesIn !== undefined;
 };
 
-export async function findOtherDatabases(job: Job, { machines }: Survey): Promise<OtherDatabases[]> {
-  if (!job.setsAside) return [];
-  const byServer = Map.groupBy(job.found.stored.filter(mayHaveSome), ({ target }) => target.service);
+export async function findOtherDatabases(
+  request: RestoreRequest,
+  { machines }: Survey,
+): Promise<OtherDatabases[]> {
+  if (!request.setsAside) return [];
+  const byServer = Map.groupBy(request.found.stored.filter(mayHaveSome), ({ target }) => target.service);
   const all = [...byServer].flatMap(([service, backups]) =>
     machines
       .flatMap((seen) => findExisting(service, backups, seen) ?? [])
@@ -103,7 +106,10 @@ async function listNamed(one: Backup): Promise<string[]> {
 export const describeDatabases = (names: readonly string[]): string =>
   `${count(names.length, 'database')} (${names.join(', ')})`;
 
-export const judgeOtherDatabases = ({ setsAsideOthers }: Job, all: readonly OtherDatabases[]): Row[] =>
+export const judgeOtherDatabases = (
+  { setsAsideOthers }: RestoreRequest,
+  all: readonly OtherDatabases[],
+): Row[] =>
   all.map(({ service, names }) => {
     if (!names)
       return note(

@@ -4,7 +4,7 @@ import type { ServiceFacts } from '../../project/compose/facts.ts';
 import { servicesOf } from '../../pipeline/deploy/session.ts';
 import { eligibleNodes } from '../../lab/swarm/service/placement.ts';
 import type { Machine } from '../machine/machine.ts';
-import { allServices, type Job } from './job.ts';
+import { allServices, type RestoreRequest } from './request.ts';
 import type { Place } from './places.ts';
 
 export interface Placement {
@@ -18,9 +18,9 @@ export interface Placement {
   readonly members: readonly Member[];
 }
 
-export const placeAllOn = (machine: Machine, job: Job): Placement => ({
+export const placeAllOn = (machine: Machine, request: RestoreRequest): Placement => ({
   machines: [machine],
-  allowed: new Map(servicesOf(job).map(({ fullName }) => [fullName, [machine]])),
+  allowed: new Map(servicesOf(request).map(({ fullName }) => [fullName, [machine]])),
   homeless: [],
   members: [],
 });
@@ -39,11 +39,11 @@ export const isReady = ({ Status }: Member): boolean => Status.State === 'ready'
 export async function placeInSwarm(
   [manager, ...others]: Placement['machines'],
   {
-    job,
+    request,
     places,
     before,
   }: {
-    readonly job: Job;
+    readonly request: RestoreRequest;
     readonly places: readonly Place[];
     readonly before: Readonly<Record<string, string>>;
   },
@@ -57,7 +57,7 @@ export async function placeInSwarm(
   }
   const asDeployed = (service: ServiceFacts): ServiceFacts => ({
     ...service,
-    constraints: [...job.files.constraintsOf(service)],
+    constraints: [...request.files.constraintsOf(service)],
   });
   const candidatesOf = (service: ServiceFacts): Machine[] =>
     [...byId]
@@ -69,10 +69,10 @@ export async function placeInSwarm(
   const hasOwnData = (name: string): boolean =>
     places.some(
       ({ entries, services }) =>
-        entries.length > 0 && services.includes(name) && services.every((one) => job.leftOut.has(one)),
+        entries.length > 0 && services.includes(name) && services.every((one) => request.leftOut.has(one)),
     );
-  const placed = allServices(job).filter(
-    ({ fullName }) => !job.leftOut.has(fullName) || hasOwnData(fullName),
+  const placed = allServices(request).filter(
+    ({ fullName }) => !request.leftOut.has(fullName) || hasOwnData(fullName),
   );
   // A service that may run anywhere follows the one that it shares its data with.
   for (const service of placed.toSorted((a, b) => candidatesOf(a).length - candidatesOf(b).length)) {

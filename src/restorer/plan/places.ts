@@ -12,7 +12,7 @@ import { findKept } from '../../project/mounts/kept.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { PROJECT_LABEL } from '../../lab/swarm/service/containers.ts';
 import { STACK_LABEL } from '../../lab/swarm/service/service-spec.ts';
-import { isSelected, type Job, stackOf } from './job.ts';
+import { isSelected, type RestoreRequest, stackOf } from './request.ts';
 
 export interface Place {
   /** Full name of a volume, or a path of the machine. */
@@ -45,23 +45,27 @@ type Use = Pick<Place, 'source' | 'services'> &
   Partial<Pick<Place, 'entries' | 'isFile' | 'isCopy' | 'role'>>;
 
 /** @param volumes those that the engine has. Containers mount them as they are, whatever the compose files say now */
-export function listPlaces(job: Job, volumes: readonly VolumeInspection[] = []): Place[] {
-  const unselected = job.targets.filter(isFromBackup).filter((one) => !isSelected(job, one));
+export function listPlaces(request: RestoreRequest, volumes: readonly VolumeInspection[] = []): Place[] {
+  const unselected = request.targets.filter(isFromBackup).filter((one) => !isSelected(request, one));
   const uses = [
-    ...job.found.stored.flatMap(({ target, mounted }) => filledBy(target, job, mounted !== undefined)),
-    ...servicesOf(job).flatMap((one) => usedBy(one, job)),
-    ...unselected.flatMap((one) => sourcesOf(one, job).map((source) => ({ source, services: one.services }))),
+    ...request.found.stored.flatMap(({ target, mounted }) =>
+      filledBy(target, request, mounted !== undefined),
+    ),
+    ...servicesOf(request).flatMap((one) => usedBy(one, request)),
+    ...unselected.flatMap((one) =>
+      sourcesOf(one, request).map((source) => ({ source, services: one.services })),
+    ),
   ];
   const places = [...Map.groupBy(uses, ({ source }) => source)].flatMap(
     ([source, same]) =>
       placeOf(
         source,
         same,
-        job,
+        request,
         volumes.find(({ Name }) => Name === source),
       ) ?? [],
   );
-  const staying = [...job.needed, ...notFromBackup(job).map((source) => locate(source, places))];
+  const staying = [...request.needed, ...notFromBackup(request).map((source) => locate(source, places))];
   const keptIn = ({ source, role }: Place): string[] => {
     const inside = staying.filter(
       (path) => role === 'data' && source.startsWith('/') && isBelow(path, source),
@@ -89,7 +93,7 @@ export function listPlaces(job: Job, volumes: readonly VolumeInspection[] = []):
 }
 
 /** Returns the volumes and paths whose entry is `empty` or `project`, and those without an entry. */
-const notFromBackup = ({ targets, found, stacks }: Job): string[] =>
+const notFromBackup = ({ targets, found, stacks }: RestoreRequest): string[] =>
   [...targets.filter((one) => !isFromBackup(one)), ...found.missingEntries].map(
     ({ name }) => stacks.flatMap(({ volumes }) => volumes).find((one) => one.name === name)?.fullName ?? name,
   );
@@ -106,10 +110,10 @@ const unique = (names: readonly string[]): string[] => [...new Set(names)];
 const BESIDE = ['-wal', '-shm', '-journal'];
 
 /** Returns the volumes and paths that keep the data of a target. */
-export const sourcesOf = (target: StoredKind, job: Job): string[] =>
-  filledBy(target, job, false).flatMap(({ source, entries = [] }) => (entries.length > 0 ? source : []));
+export const sourcesOf = (target: StoredKind, request: RestoreRequest): string[] =>
+  filledBy(target, request, false).flatMap(({ source, entries = [] }) => (entries.length > 0 ? source : []));
 
-function filledBy(target: StoredKind, job: Job, isMountedFile: boolean): Use[] {
+function filledBy(target: StoredKind, request: RestoreRequest, isMountedFile: boolean): Use[] {
   const { services } = target;
   const filled = (source: string, isFile = false): Use => ({
     source,
@@ -123,8 +127,8 @@ function filledBy(target: StoredKind, job: Job, isMountedFile: boolean): Use[] {
     const { volume, path } = target.file;
     const isOwnFolder =
       target.service.mounts.some(({ source }) => source === volume) &&
-      !job.needed.some((one) => isWithin(one, volume)) &&
-      !(isWithoutServer(target.database) && notFromBackup(job).includes(volume));
+      !request.needed.some((one) => isWithin(one, volume)) &&
+      !(isWithoutServer(target.database) && notFromBackup(request).includes(volume));
     if (isOwnFolder || !volume.startsWith('/')) return [filled(volume)];
     const file = posix.join(volume, path);
     return [filled(file, true), ...BESIDE.map((ending) => ({ ...filled(file + ending, true), entries: [] }))];
@@ -134,25 +138,31 @@ function filledBy(target: StoredKind, job: Job, isMountedFile: boolean): Use[] {
     target.kind === 'load' && target.copy
       ? [{ ...filled(target.copy.volume), entries: [], isCopy: true }]
       : [];
-  const own = service.mounts.filter((mount) => mayGetData(service, mount, job));
+  const own = service.mounts.filter((mount) => mayGetData(service, mount, request));
   return [
-    ...own.flatMap((mount) => sourceOf(service, mount, job) ?? []).map((source) => filled(source)),
+    ...own.flatMap((mount) => sourceOf(service, mount, request) ?? []).map((source) => filled(source)),
     ...copy,
   ];
 }
 
 /** A server may keep its data in any place that it can write to, unless the drill says what else that place is. */
-function mayGetData(service: ServiceFacts, { source, target, readOnly }: MountFacts, job: Job): boolean {
+function mayGetData(
+  service: ServiceFacts,
+  { source, target, readOnly }: MountFacts,
+  request: RestoreRequest,
+): boolean {
   if (readOnly || isOfHost(source)) return false;
   if (isDataDirectory(service, target)) return true;
-  const stack = stackOf(service, job);
+  const stack = stackOf(service, request);
   const place = findKept(stack).find(({ name }) => name === source);
-  const hasOwnEntry = job.targets.some((one) => !('service' in one) && place && isAbout(one, place, stack));
-  return !hasOwnEntry && !job.found.ofProject.some(({ path }) => path === source);
+  const hasOwnEntry = request.targets.some(
+    (one) => !('service' in one) && place && isAbout(one, place, stack),
+  );
+  return !hasOwnEntry && !request.found.ofProject.some(({ path }) => path === source);
 }
 
-function usedBy(service: ServiceFacts, job: Job): Use[] {
-  const stack = stackOf(service, job);
+function usedBy(service: ServiceFacts, request: RestoreRequest): Use[] {
+  const stack = stackOf(service, request);
   const services = [service.fullName];
   // Compose mounts these files. Swarm has their contents itself, and those of the backup are put back with the compose files.
   const files = (stack.project && !stack.backedUp ? (['secrets', 'configs'] as const) : []).flatMap((kind) =>
@@ -160,16 +170,20 @@ function usedBy(service: ServiceFacts, job: Job): Use[] {
   );
   return [
     ...service.mounts
-      .flatMap((mount) => sourceOf(service, mount, job) ?? [])
+      .flatMap((mount) => sourceOf(service, mount, request) ?? [])
       .map((source) => ({ source, services })),
     ...files.map((source): Use => ({ source, services, role: 'project', isFile: true })),
   ];
 }
 
-function sourceOf(service: ServiceFacts, { kind, source }: MountFacts, job: Job): string | undefined {
+function sourceOf(
+  service: ServiceFacts,
+  { kind, source }: MountFacts,
+  request: RestoreRequest,
+): string | undefined {
   if (kind === 'bind') return source;
   return kind === 'volume'
-    ? stackOf(service, job).volumes.find(({ name }) => name === source)?.fullName
+    ? stackOf(service, request).volumes.find(({ name }) => name === source)?.fullName
     : undefined;
 }
 
@@ -177,11 +191,11 @@ function sourceOf(service: ServiceFacts, { kind, source }: MountFacts, job: Job)
 function placeOf(
   source: string,
   uses: readonly Use[],
-  job: Job,
+  request: RestoreRequest,
   existing?: VolumeInspection,
 ): Place | undefined {
-  const { stacks, found, providers = [] } = job;
-  const { hasLocalVolumes } = job.files;
+  const { stacks, found, providers = [] } = request;
+  const { hasLocalVolumes } = request.files;
   const { role } = uses.find((use) => use.role !== undefined) ?? {};
   const common = {
     entries: uses.flatMap(({ entries = [] }) => entries),
@@ -214,7 +228,7 @@ function placeOf(
   return {
     ...common,
     source: folder === undefined || hasLocalVolumes ? source : posix.resolve('/', folder),
-    role: role ?? (isOwn && !hasNoEntry && !job.only ? 'data' : 'other'),
+    role: role ?? (isOwn && !hasNoEntry && !request.only ? 'data' : 'other'),
     volume: hasLocalVolumes ? { ...volume, Driver: 'local', DriverOpts: {} } : volume,
     isShare: isSharedVolume(volume),
     isRedefined: defined !== undefined && locationOf(defined) !== locationOf(volume),

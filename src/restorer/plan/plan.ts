@@ -11,8 +11,8 @@ import { describeArchiving, findArchiving } from './archiving.ts';
 import { describeFound } from './backup.ts';
 import { describeGaps, findGaps, type Gap } from './gaps.ts';
 import { planImages, type PlannedImage } from './images.ts';
-import type { Job } from './job.ts';
-import { judgeJob } from './judge-job.ts';
+import type { RestoreRequest } from './request.ts';
+import { judgeRequest } from './judge-request.ts';
 import { judgeNetworks } from './networks.ts';
 import { findOtherDatabases, judgeOtherDatabases, type OtherDatabases } from './other-databases.ts';
 import { narrow } from './scope.ts';
@@ -36,8 +36,8 @@ export interface MachinePlan {
   readonly section: Section;
 }
 
-export interface Plan {
-  readonly job: Job;
+export interface RestorePlan {
+  readonly request: RestoreRequest;
   readonly places: readonly Place[];
   readonly placement: Placement;
   readonly survey: Survey;
@@ -60,28 +60,32 @@ interface PlanOptions {
 }
 
 export async function makePlan(
-  job: Job,
+  request: RestoreRequest,
   named: Placement['machines'],
   { history, state, silent }: PlanOptions,
-): Promise<Plan> {
+): Promise<RestorePlan> {
   const [first] = named;
   await requireAlone(first);
-  const places = listPlaces(job);
-  const isSwarm = orchestratorOf(job).hasNodes && !state;
+  const places = listPlaces(request);
+  const isSwarm = orchestratorOf(request).hasNodes && !state;
   const isManager = isSwarm && (await first.engine.info()).Swarm.ControlAvailable;
   const placement = isManager
-    ? await placeInSwarm(named, { job, places, before: (await readRecords(first)).unfinished?.homes ?? {} })
-    : placeAllOn(first, job);
-  const [survey, gaps, ofJob, archiving] = await Promise.all([
-    takeSurvey(job, places, placement),
-    job.only ? [] : findGaps(job),
-    judgeJob(job, places, isManager ? first : undefined),
-    findArchiving(job),
+    ? await placeInSwarm(named, {
+        request,
+        places,
+        before: (await readRecords(first)).unfinished?.homes ?? {},
+      })
+    : placeAllOn(first, request);
+  const [survey, gaps, ofRequest, archiving] = await Promise.all([
+    takeSurvey(request, places, placement),
+    request.only ? [] : findGaps(request),
+    judgeRequest(request, places, isManager ? first : undefined),
+    findArchiving(request),
   ]);
-  const otherDatabases = await findOtherDatabases(job, survey);
+  const otherDatabases = await findOtherDatabases(request, survey);
   const machines = await Promise.all(
     survey.machines.map((seen) =>
-      planMachine({ job: narrow(job, survey.scope, survey.scope.stopped), placement }, seen, {
+      planMachine({ request: narrow(request, survey.scope, survey.scope.stopped), placement }, seen, {
         isGuess: state !== undefined,
       }),
     ),
@@ -90,8 +94,8 @@ export async function makePlan(
     {
       title: 'Backup',
       rows: [
-        ...(await describeFound(job)),
-        ...(await inspectBackups(job)),
+        ...(await describeFound(request)),
+        ...(await inspectBackups(request)),
         ...describeGaps(gaps),
         ...history,
       ],
@@ -99,12 +103,12 @@ export async function makePlan(
     {
       title: 'Services',
       rows: [
-        ...ofJob,
-        ...judgeProjectFiles(job, places, first),
-        ...(await judgeUse(job, survey, placement)),
-        ...judgeOtherDatabases(job, otherDatabases),
-        ...describeArchiving({ job, survey, archiving }),
-        ...(await judgeNetworks(job, first)),
+        ...ofRequest,
+        ...judgeProjectFiles(request, places, first),
+        ...(await judgeUse(request, survey, placement)),
+        ...judgeOtherDatabases(request, otherDatabases),
+        ...describeArchiving({ request, survey, archiving }),
+        ...(await judgeNetworks(request, first)),
       ],
     },
     {
@@ -119,7 +123,7 @@ export async function makePlan(
     ...machines.map(({ section }) => section),
   ];
   return {
-    job,
+    request,
     places,
     placement,
     survey,
@@ -171,33 +175,37 @@ function judgeNodes(named: readonly Machine[], places: readonly Place[], placeme
 
 /** @param options.isGuess whether the data may go to other nodes in the end */
 async function planMachine(
-  { job, placement }: Pick<Plan, 'job' | 'placement'>,
+  { request, placement }: Pick<RestorePlan, 'request' | 'placement'>,
   seen: SeenMachine,
   { isGuess }: { readonly isGuess: boolean },
 ): Promise<MachinePlan> {
   const { machine } = seen;
-  const services = startedServices(job).filter(
+  const services = startedServices(request).filter(
     ({ fullName }) => placement.allowed.get(fullName)?.includes(machine) ?? true,
   );
   // With `--only`, the machine has run them before.
-  const waiting = (job.only ? [] : waitingServices(job)).filter((one) => mayRunOn(machine, one, placement));
+  const waiting = (request.only ? [] : waitingServices(request)).filter((one) =>
+    mayRunOn(machine, one, placement),
+  );
   const others = seen.needed.filter(
     (place) =>
-      place.role !== 'data' && !job.only && !seen.places.some(({ source }) => isWithin(place.source, source)),
+      place.role !== 'data' &&
+      !request.only &&
+      !seen.places.some(({ source }) => isWithin(place.source, source)),
   );
   const [images, disks, ports, requirements, ofOthers] = await Promise.all([
-    job.files.areProvidedFor ? [] : planImages(job, machine, services, waiting),
+    request.files.areProvidedFor ? [] : planImages(request, machine, services, waiting),
     findDisks(machine, [
       ENGINE_DISK,
       ...seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),
     ]),
     judgePorts(seen, services),
-    job.files.areProvidedFor ? [] : judgeRequirements(job, machine, services),
+    request.files.areProvidedFor ? [] : judgeRequirements(request, machine, services),
     Promise.all(others.map((place) => describeOther(machine, place))),
   ]);
   const ofData = isGuess
-    ? judgePlaces(job, seen).filter(({ state }) => state !== 'ok')
-    : [...judgePlaces(job, seen), ...ofOthers.flat(), ...judgeDisks(job, seen, disks), ...ports];
+    ? judgePlaces(request, seen).filter(({ state }) => state !== 'ok')
+    : [...judgePlaces(request, seen), ...ofOthers.flat(), ...judgeDisks(request, seen, disks), ...ports];
   // Until the nodes are known, a service may still run on another one.
   const required = requirements.map((row) =>
     isGuess && row.state === 'stop' ? note(row.subject, row.detail, row.fix) : row,

@@ -4,20 +4,24 @@ import type { BackedUpFile } from '../../project/compose/facts.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import type { Place } from './places.ts';
 import { ok, type Row, stop } from './row.ts';
 
 /** Leaves out those in a folder that the backup fills. */
-export const filesToPutBack = ({ stacks }: Job, places: readonly Place[]): BackedUpFile[] =>
+export const filesToPutBack = ({ stacks }: RestoreRequest, places: readonly Place[]): BackedUpFile[] =>
   stacks
     .flatMap(({ backedUp }) => backedUp?.files ?? [])
     .filter(
       ({ path }) => !places.some(({ entries, source }) => entries.length > 0 && isWithin(path, source)),
     );
 
-export function judgeProjectFiles(job: Job, places: readonly Place[], machine: Machine): Row[] {
-  const files = filesToPutBack(job, places);
+export function judgeProjectFiles(
+  request: RestoreRequest,
+  places: readonly Place[],
+  machine: Machine,
+): Row[] {
+  const files = filesToPutBack(request, places);
   // A file that differs on such a machine stops the restore when it is put back.
   if (files.length === 0 || machine.hasOwnCli) return [];
   if (!machine.address.startsWith('unix:') && machine.selector !== '')

@@ -6,7 +6,7 @@ import { externalNetworksOf } from '../../pipeline/deploy/externals.ts';
 import { adaptProject } from '../../pipeline/deploy/project/adapt-project.ts';
 import { describeNeed, type Need, type Requirement } from '../../pipeline/deploy/requirement.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { providedNetworks } from './networks.ts';
 import { checkNeed } from './requirements-check.ts';
 import { probesOf } from './requirements-probes.ts';
@@ -22,13 +22,13 @@ export interface ListedRequirement {
 
 /** Starts a container only to read host addresses and interfaces, and only if one is required. */
 export function judgeRequirements(
-  job: Job,
+  request: RestoreRequest,
   machine: Machine,
   services: readonly ServiceFacts[],
 ): Promise<Row[]> {
   const probes = probesOf(machine);
   return Promise.all(
-    listRequirements(job, services).map(async ({ subject, detail, need }): Promise<Row> => {
+    listRequirements(request, services).map(async ({ subject, detail, need }): Promise<Row> => {
       const unmet = await checkNeed(need, machine, probes);
       return unmet
         ? { state: unmet.state, subject, detail: `${detail}: ${unmet.reason}`, fix: unmet.fix }
@@ -38,18 +38,21 @@ export function judgeRequirements(
 }
 
 /** Returns the requirements of these services, and of the volumes and networks that they use. */
-export function listRequirements(job: Job, services: readonly ServiceFacts[]): ListedRequirement[] {
-  const provided = providedNetworks(job).map(({ Name }) => Name);
-  const external = externalNetworksOf(job.stacks).filter((name) => !provided.includes(name));
-  const listed = job.stacks.flatMap((stack) => {
+export function listRequirements(
+  request: RestoreRequest,
+  services: readonly ServiceFacts[],
+): ListedRequirement[] {
+  const provided = providedNetworks(request).map(({ Name }) => Name);
+  const external = externalNetworksOf(request.stacks).filter((name) => !provided.includes(name));
+  const listed = request.stacks.flatMap((stack) => {
     const running = stack.services.filter((one) => services.includes(one) && one.replicas > 0);
     return (
-      adaptToSmallestLab(job, stack, running)
+      adaptToSmallestLab(request, stack, running)
         .filter((requirement) => isUsedBy(running, requirement))
         // Another project may define the network.
         .filter(({ need }) => need.kind !== 'fixed-address' || external.includes(need.network))
         .map(({ of, name, need }) => ({
-          subject: `${of} ${nameOf({ name, fullName: `${stack.name}_${name}` }, job.stacks)}`,
+          subject: `${of} ${nameOf({ name, fullName: `${stack.name}_${name}` }, request.stacks)}`,
           detail: `needs ${describeNeed(need)}`,
           need,
         }))
@@ -60,7 +63,7 @@ export function listRequirements(job: Job, services: readonly ServiceFacts[]): L
 
 /** A lab with one CPU and no IPsec has to adapt the most, so the result does not depend on where the drill ran. */
 function adaptToSmallestLab(
-  { nodes }: Job,
+  { nodes }: RestoreRequest,
   stack: StackFacts,
   running: readonly ServiceFacts[],
 ): readonly Requirement[] {

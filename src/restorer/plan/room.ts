@@ -4,7 +4,7 @@ import { readListeners } from '../../pipeline/deploy/listening.ts';
 import { formatRoughly } from '../../support/size.ts';
 import { type Disk, ENGINE_DISK } from '../machine/look.ts';
 import { runScript } from '../machine/run-script.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { describePlace } from './places.ts';
 import { adviseRemoval } from './removal.ts';
 import { note, ok, type Row, stop } from './row.ts';
@@ -19,7 +19,11 @@ const bytesOf = (places: readonly SeenPlace[]): number =>
   sum(places.map(({ contents }) => contents?.bytes ?? 0));
 
 /** One row for each disk. Only the size of plain files is certain, so only they can stop the restore. */
-export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap<string, Disk>): Row[] {
+export function judgeDisks(
+  { found }: RestoreRequest,
+  seen: SeenMachine,
+  disks: ReadonlyMap<string, Disk>,
+): Row[] {
   const open = seen.places.filter(
     ({ source, has, contents }) =>
       disks.has(source) && !['restored', 'shared'].includes(has) && !contents?.isShare,

@@ -6,35 +6,36 @@ import {
   findUntouched,
 } from '../../project/drill-file/affected-services.ts';
 import type { Target } from '../../project/drill-file/targets.ts';
-import { allServices, isSelected, type Job } from './job.ts';
+import { allServices, isSelected, type RestoreRequest } from './request.ts';
 import type { Place } from './places.ts';
 
 export type Scope = AffectedServices;
 
-const selectedTargets = (job: Job): Target[] => job.targets.filter((one) => isSelected(job, one));
+const selectedTargets = (request: RestoreRequest): Target[] =>
+  request.targets.filter((one) => isSelected(request, one));
 
-export function scopeOf(job: Job, places: readonly Place[]): Scope {
-  const all = new Set(allServices(job).map(({ fullName }) => fullName));
-  if (!job.only) return { stopped: all, replaced: all, stopsOthers: true };
+export function scopeOf(request: RestoreRequest, places: readonly Place[]): Scope {
+  const all = new Set(allServices(request).map(({ fullName }) => fullName));
+  if (!request.only) return { stopped: all, replaced: all, stopsOthers: true };
   return findAffected({
-    stacks: job.stacks,
-    targets: selectedTargets(job),
+    stacks: request.stacks,
+    targets: selectedTargets(request),
     filled: places.filter(({ role }) => role === 'data'),
-    reusesContainers: orchestratorOf(job).reusesContainers,
+    reusesContainers: orchestratorOf(request).reusesContainers,
   });
 }
 
 /**
- * Returns the job as the code of a drill has to see it: with `--only`, it has no other target, and starts only what it has stopped.
+ * Returns the request as the loaders have to see it: with `--only`, it has no other target, and starts only what it has stopped.
  * @param ran full names of the services that ran before
  */
-export function narrow(job: Job, scope: Scope, ran: ReadonlySet<string>): Job {
-  if (!job.only) return job;
-  const narrowed = { ...job, targets: selectedTargets(job) };
+export function narrow(request: RestoreRequest, scope: Scope, ran: ReadonlySet<string>): RestoreRequest {
+  if (!request.only) return request;
+  const narrowed = { ...request, targets: selectedTargets(request) };
   // Swarm keeps wanting a service whose node or volume is lost. One that is stopped on purpose has no replicas.
-  const wanted = orchestratorOf(job).hasNodes
-    ? allServices(job).flatMap(({ fullName, mode }) => (mode.endsWith('job') ? [] : fullName))
+  const wanted = orchestratorOf(request).hasNodes
+    ? allServices(request).flatMap(({ fullName, mode }) => (mode.endsWith('job') ? [] : fullName))
     : [];
   const untouched = findUntouched(narrowed, scope, new Set([...ran, ...wanted]));
-  return { ...narrowed, leftOut: new Set([...job.leftOut, ...untouched]) };
+  return { ...narrowed, leftOut: new Set([...request.leftOut, ...untouched]) };
 }

@@ -11,7 +11,7 @@ import { copiesOf } from '../../project/drill-file/targets.ts';
 import { isPerTask } from '../../project/mounts/data.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { isInNetworkOf } from '../../project/sidecars/of-stacks.ts';
-import { allServices, holdingSidecars, type Job } from './job.ts';
+import { allServices, holdingSidecars, type RestoreRequest } from './request.ts';
 import type { Place } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
 import { describeSourceWriters } from './source-writers.ts';
@@ -22,18 +22,18 @@ import { powersOf } from '../../project/compose/powers.ts';
 export const SIDECARS = 'may make backups, and will wait for you';
 
 /** Returns the services that the restore starts. One in `leave-out` is among them if another needs its network. The users of a sidecar's network wait with it. */
-export function startedServices(job: Job): ServiceFacts[] {
-  const started = servicesOf(holdingSidecars(job));
-  return allServices(job).filter(
+export function startedServices(request: RestoreRequest): ServiceFacts[] {
+  const started = servicesOf(holdingSidecars(request));
+  return allServices(request).filter(
     (service) => started.includes(service) || started.some((other) => isInNetworkOf(other, service)),
   );
 }
 
-export const waitingServices = (job: Job): ServiceFacts[] =>
-  allServices(job).filter((one) => !startedServices(job).includes(one));
+export const waitingServices = (request: RestoreRequest): ServiceFacts[] =>
+  allServices(request).filter((one) => !startedServices(request).includes(one));
 
-export async function describeServices(job: Job, places: readonly Place[]): Promise<Row[]> {
-  const { stacks } = job;
+export async function describeServices(request: RestoreRequest, places: readonly Place[]): Promise<Row[]> {
+  const { stacks } = request;
   const list = (services: readonly ServiceFacts[]): string =>
     services.map((one) => nameOf(one, stacks)).join(', ');
   const outside = places.filter(
@@ -42,8 +42,8 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       source.startsWith('/') &&
       !stacks.some(({ files: [file = ''] }) => isWithin(source, dirname(file))),
   );
-  const sidecars = waitingServices(job).filter(
-    ({ fullName }) => job.sidecars.has(fullName) && !job.leftOut.has(fullName),
+  const sidecars = waitingServices(request).filter(
+    ({ fullName }) => request.sidecars.has(fullName) && !request.leftOut.has(fullName),
   );
   const unset = stacks.flatMap(({ variables }) =>
     variables.filter(({ isSet }) => !isSet).map(({ name }) => name),
@@ -52,17 +52,17 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
     ...stacks.map(({ name, project, files }) =>
       ok(`${project ? 'project' : 'stack'} ${name}`, files.join(', ')),
     ),
-    ok('will start', list(startedServices(job))),
+    ok('will start', list(startedServices(request))),
     note(
       'will wait for you',
-      job.only ? '' : list(waitingServices(job).filter((one) => !sidecars.includes(one))),
+      request.only ? '' : list(waitingServices(request).filter((one) => !sidecars.includes(one))),
     ),
     note(
       SIDECARS,
-      sidecars.map((one) => `${nameOf(one, stacks)} (${job.sidecars.get(one.fullName)})`).join(', '),
+      sidecars.map((one) => `${nameOf(one, stacks)} (${request.sidecars.get(one.fullName)})`).join(', '),
     ),
-    describeSourceWriters(job, startedServices(job)),
-    ...findWaitingServers(job),
+    describeSourceWriters(request, startedServices(request)),
+    ...findWaitingServers(request),
     ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
     ...stacks.flatMap((stack) =>
       stack.services.map((one) => note(nameOf(one, stacks), describePowers(one, stack).join('; '))),
@@ -73,13 +73,13 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       [...new Set(unset)].join(', '),
       'Add them to `env:` in the drill file, or the services get empty values.',
     ),
-    ...(await judgeVariables(job)),
-    ...(job.files.areProvidedFor ? [] : findImpossible(job, places)),
+    ...(await judgeVariables(request)),
+    ...(request.files.areProvidedFor ? [] : findImpossible(request, places)),
   ].filter(({ detail }) => detail !== '');
 }
 
 /** A server that loads a backup waits only if it shares the network of a sidecar. */
-const findWaitingServers = ({ targets, sidecars, stacks }: Job): Row[] =>
+const findWaitingServers = ({ targets, sidecars, stacks }: RestoreRequest): Row[] =>
   [...new Set(loadingServers(targets))]
     .filter(({ fullName }) => sidecars.has(fullName))
     .map((server) =>
@@ -95,12 +95,12 @@ const describePowers = (service: ServiceFacts, { project }: StackFacts): string[
   ...(service.inProject?.networkMode === 'host' ? ['uses the host network'] : []),
 ];
 
-function findImpossible(job: Job, places: readonly Place[]): Row[] {
+function findImpossible(request: RestoreRequest, places: readonly Place[]): Row[] {
   const isFilled = (volume: string): boolean =>
     places.some(({ source, entries }) => source === volume && entries.length > 0) ||
     // `validate` does not look into a backup that has to be fetched first.
-    job.targets.flatMap(copiesOf).includes(volume);
-  const volumes = job.stacks.flatMap(({ volumes, services }) =>
+    request.targets.flatMap(copiesOf).includes(volume);
+  const volumes = request.stacks.flatMap(({ volumes, services }) =>
     volumes
       .filter(({ fullName }) => isFilled(fullName))
       .flatMap(({ name, fields }) => {
@@ -121,7 +121,7 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
           : [];
       }),
   );
-  const values = (orchestratorOf(job).storesSecrets ? [] : listExternalValues(job.stacks)).map(
+  const values = (orchestratorOf(request).storesSecrets ? [] : listExternalValues(request.stacks)).map(
     ({ kind, name }) =>
       stop(
         `${kind} "${name}"`,

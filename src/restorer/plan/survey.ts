@@ -12,7 +12,7 @@ import { type Contents, lookInto } from '../machine/look.ts';
 import { type Machine, RESTORE_LABEL } from '../machine/machine.ts';
 import { type FoundRecord, readRecords, type Records } from '../machine/read-records.ts';
 import { isOfClone, listCommitted } from './committed.ts';
-import { hasService, type Job } from './job.ts';
+import { hasService, type RestoreRequest } from './request.ts';
 import { isCreatedByRestore, isLeftover, isStartedByOtherRestore, restoredBy } from './leftovers.ts';
 import { machinesOf, type Placement } from './placement.ts';
 import { listPlaces, type Place } from './places.ts';
@@ -62,18 +62,27 @@ export interface Survey {
 export const hasUserData = ({ inUse, machines }: Survey): boolean =>
   inUse.length > 0 || machines.some(({ places }) => places.some(({ has }) => has === 'data of the user'));
 
-export async function takeSurvey(job: Job, places: readonly Place[], placement: Placement): Promise<Survey> {
-  const scope = scopeOf(job, places);
-  const machines = await Promise.all(placement.machines.map((one) => lookAt(one, job, placement, scope)));
+export async function takeSurvey(
+  request: RestoreRequest,
+  places: readonly Place[],
+  placement: Placement,
+): Promise<Survey> {
+  const scope = scopeOf(request, places);
+  const machines = await Promise.all(placement.machines.map((one) => lookAt(one, request, placement, scope)));
   const [first] = machines as [SeenMachine];
   const use =
-    orchestratorOf(job).creates === 'containers'
+    orchestratorOf(request).creates === 'containers'
       ? { inUse: containersInUse(first), foreign: [] }
-      : await servicesInUse(job, first, placement, scope);
+      : await servicesInUse(request, first, placement, scope);
   return { scope, machines, ...use };
 }
 
-async function lookAt(machine: Machine, job: Job, placement: Placement, scope: Scope): Promise<SeenMachine> {
+async function lookAt(
+  machine: Machine,
+  request: RestoreRequest,
+  placement: Placement,
+  scope: Scope,
+): Promise<SeenMachine> {
   const [records, listed, volumes, image] = await Promise.all([
     readRecords(machine),
     machine.engine.containers.list({ all: true }),
@@ -84,26 +93,30 @@ async function lookAt(machine: Machine, job: Job, placement: Placement, scope: S
   // This program may run in a container that mounts the project.
   const all = listed.filter(({ Id, Labels }) => !(RESTORE_LABEL in Labels) && Id.slice(0, 12) !== hostname());
   const containers = all.filter((one) =>
-    isDefined(one, job) ? scope.stopped.has(serviceOf(one)) : scope.stopsOthers && isOfProject(one, job),
+    isDefined(one, request)
+      ? scope.stopped.has(serviceOf(one))
+      : scope.stopsOthers && isOfProject(one, request),
   );
   const strangers = all.filter((one) => !containers.includes(one));
   const own = all.filter(
     (one) =>
-      isStartedByOtherRestore(job, machine, records, one) ||
-      isCreatedByRestore(job, record, { id: one.Id, service: serviceOf(one), createdAt: one.Created }),
+      isStartedByOtherRestore(request, machine, records, one) ||
+      isCreatedByRestore(request, record, { id: one.Id, service: serviceOf(one), createdAt: one.Created }),
   );
-  const needed = listPlaces(job, volumes).filter((place) => machinesOf(place, placement).includes(machine));
+  const needed = listPlaces(request, volumes).filter((place) =>
+    machinesOf(place, placement).includes(machine),
+  );
   const places = await Promise.all(
     needed
       .filter(({ role }) => role === 'data')
-      .map((place) => lookAtPlace(place, { machine, job, records, own, strangers })),
+      .map((place) => lookAtPlace(place, { machine, request, records, own, strangers })),
   );
   const foreign = all.filter((one) => !own.includes(one)).map(({ Id }) => Id);
   return { machine, image, record, lastFilled, lastPurpose, needed, places, containers, strangers, foreign };
 }
 
 interface Surroundings extends Pick<SeenMachine, 'machine' | 'strangers'> {
-  readonly job: Job;
+  readonly request: RestoreRequest;
   readonly records: Records;
   /** The containers that an unfinished restore has created. */
   readonly own: readonly ContainerSummary[];
@@ -114,10 +127,10 @@ const PLACEHOLDERS = 100;
 
 async function lookAtPlace(
   place: Place,
-  { machine, job, records, own, strangers }: Surroundings,
+  { machine, request, records, own, strangers }: Surroundings,
 ): Promise<SeenPlace> {
   const { source } = place;
-  const inGit = await listCommitted(job, source);
+  const inGit = await listCommitted(request, source);
   const mostFiles = inGit.size + PLACEHOLDERS;
   const contents = await lookInto(machine, source, {
     ...place,
@@ -134,7 +147,7 @@ async function lookAtPlace(
       strangers.some(({ Mounts }) => Mounts.some(({ Name }) => Name === source));
     if (place.entries.length === 0 && !place.isCopy && isOfOthers) return 'shared';
     if (!contents?.hasData) return 'nothing';
-    const by = restoredBy(job, machine, place, contents, records);
+    const by = restoredBy(request, machine, place, contents, records);
     if (by !== undefined) return by === machine.subject ? 'restored' : 'shared';
     const isMounted = own.some((one) => writesTo(one, place, false));
     if (isLeftover(source, contents, records.unfinished, isMounted)) return 'leftovers';
@@ -155,12 +168,12 @@ async function lookAtPlace(
 }
 
 /** Whether the container is one of a service in the compose files. A stack and a project may have the same name. */
-export const isDefined = (container: ContainerSummary, job: Job): boolean =>
-  isOfSwarm(container) === orchestratorOf(job).hasNodes && hasService(job, serviceOf(container));
+export const isDefined = (container: ContainerSummary, request: RestoreRequest): boolean =>
+  isOfSwarm(container) === orchestratorOf(request).hasNodes && hasService(request, serviceOf(container));
 
 /** Also true for a service that the compose files no longer have, or only in an inactive profile. */
-const isOfProject = ({ Labels }: ContainerSummary, job: Job): boolean =>
-  job.stacks.some(({ name, project }) => project && Labels[PROJECT_LABEL] === name);
+const isOfProject = ({ Labels }: ContainerSummary, request: RestoreRequest): boolean =>
+  request.stacks.some(({ name, project }) => project && Labels[PROJECT_LABEL] === name);
 
 /** @param withParents whether a mount of a directory above it counts */
 const writesTo = (
@@ -185,7 +198,7 @@ function containersInUse({ record, containers, foreign }: SeenMachine): string[]
 
 /** A service that is held back does not run. */
 async function servicesInUse(
-  job: Job,
+  request: RestoreRequest,
   { machine, record }: SeenMachine,
   { members }: Placement,
   { stopped }: Scope,
@@ -197,7 +210,7 @@ async function servicesInUse(
       !members.some(({ Spec }) => Spec.Labels?.[startLabel(Name)] === 'yes');
     return (
       !isHeld &&
-      !isCreatedByRestore(job, record, { id: ID, service: Name, createdAt: Date.parse(CreatedAt) / 1000 })
+      !isCreatedByRestore(request, record, { id: ID, service: Name, createdAt: Date.parse(CreatedAt) / 1000 })
     );
   });
   return {

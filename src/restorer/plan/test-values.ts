@@ -6,18 +6,20 @@ import { withoutKnown } from '../../pipeline/restore/swarm/swarm-contents.ts';
 import { yamlLine } from '../../support/yaml.ts';
 import { listObjects } from '../../swarm-backup/engine/probe.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { type Row, stop } from './row.ts';
 
 /** @param manager of the swarm, if there is one already. A secret that exists there stays as it is */
-export async function judgeTestValues(job: Job, manager?: Machine): Promise<Row[]> {
-  const { drill, found, only } = job;
+export async function judgeTestValues(request: RestoreRequest, manager?: Machine): Promise<Row[]> {
+  const { drill, found, only } = request;
   // `validate` does not read the swarm file, which may have the secret.
   const isUnknown = namedIn(drill) !== undefined && !found.swarm;
   // `--only` creates no secret, and a Compose project with an external one is refused anyway.
-  if (job.acceptsTestValues || isUnknown || only || !orchestratorOf(job).storesSecrets) return [];
+  if (request.acceptsTestValues || isUnknown || only || !orchestratorOf(request).storesSecrets) return [];
   const existing = manager && (await listObjects(manager.engine));
-  return listExternalValues(withoutKnown(withoutKnown(job.stacks, found.swarm?.manifest.objects), existing))
+  return listExternalValues(
+    withoutKnown(withoutKnown(request.stacks, found.swarm?.manifest.objects), existing),
+  )
     .filter(({ kind, name }) => 'value' in (drill[`${kind}s`]?.[name] ?? {}))
     .map(({ kind, name }) =>
       stop(

@@ -5,20 +5,20 @@ import { hereOf, type StackFacts } from '../../project/compose/facts.ts';
 import { readDotenv } from '../../project/compose/project/dotenv.ts';
 import { readVariablesFile } from '../../project/compose/variables-file.ts';
 import { secretsIn } from '../../support/redaction/passwords.ts';
-import type { Job } from './job.ts';
+import type { RestoreRequest } from './request.ts';
 import { note, type Row, stop } from './row.ts';
 import { decodeLoosely } from '../../support/decode-text.ts';
 
 /** The subject of the row that names the variables. */
 export const DRILL_VARIABLES = 'variables from the drill';
 
-export async function judgeVariables(job: Job): Promise<Row[]> {
-  if (job.acceptsTestValues || Object.keys(job.env).length === 0) return [];
+export async function judgeVariables(request: RestoreRequest): Promise<Row[]> {
+  if (request.acceptsTestValues || Object.keys(request.env).length === 0) return [];
   const compared = await Promise.all(
-    job.stacks.map(async (stack) => compareWithDotenv(job, stack, await findUsed(job, stack))),
+    request.stacks.map(async (stack) => compareWithDotenv(request, stack, await findUsed(request, stack))),
   );
   const names = [...new Set(compared.flatMap(({ unconfirmed }) => unconfirmed))];
-  const passwords = names.filter((name) => isWrittenInDrill(job, name) && isPassword(job, name));
+  const passwords = names.filter((name) => isWrittenInDrill(request, name) && isPassword(request, name));
   const others = names.filter((name) => !passwords.includes(name));
   return [
     ...(others.length === 0
@@ -36,11 +36,11 @@ export async function judgeVariables(job: Job): Promise<Row[]> {
 }
 
 /** False if a later file of `env` overrides it. */
-const isWrittenInDrill = ({ drill, env }: Job, name: string): boolean =>
+const isWrittenInDrill = ({ drill, env }: RestoreRequest, name: string): boolean =>
   [drill.env ?? []].flat().some((entry) => typeof entry === 'object' && String(entry[name]) === env[name]);
 
 /** Whether a service gets the value as something that reports would hide. A version in `KEYCLOAK_TAG` is no password. */
-function isPassword({ env, stacks }: Job, name: string): boolean {
+function isPassword({ env, stacks }: RestoreRequest, name: string): boolean {
   const value = env[name] ?? '';
   if (value === '') return false;
   const isNamed = secretsIn({ [name]: value }).length > 0;
@@ -56,7 +56,7 @@ function isPassword({ env, stacks }: Job, name: string): boolean {
 }
 
 /** Compose does not tell which variables it has used, so this errs on the side of naming too many. */
-async function findUsed({ env }: Job, stack: StackFacts): Promise<string[]> {
+async function findUsed({ env }: RestoreRequest, stack: StackFacts): Promise<string[]> {
   const { files, envFiles, project, services } = stack;
   const written = (await Promise.all([...files, ...envFiles].map((file) => contentsOf(stack, file)))).join(
     '\n',
@@ -83,7 +83,11 @@ interface Compared {
   readonly unconfirmed: readonly string[];
 }
 
-async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly string[]): Promise<Compared> {
+async function compareWithDotenv(
+  request: RestoreRequest,
+  stack: StackFacts,
+  used: readonly string[],
+): Promise<Compared> {
   const { project, name } = stack;
   const file = join(project?.folder ?? dirname(stack.files[0] ?? ''), '.env');
   const text = await contentsOf(stack, file);
@@ -110,7 +114,7 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
     };
   // An empty value is a placeholder, as in a committed template.
   const unconfirmed = used.filter((one) => !own[one]);
-  const names = shared.filter((one) => own[one] && own[one] !== job.env[one]).join(', ');
+  const names = shared.filter((one) => own[one] && own[one] !== request.env[one]).join(', ');
   if (names === '') return { rows: [], unconfirmed };
   const remedy = project
     ? `Remove ${names} from \`env:\` in the drill file, so that the drill and the real restore both take the values from .env. If CI has no .env, create one there with test values.`

@@ -12,12 +12,12 @@ import { stateDirectory } from '../machine/record.ts';
 import type { Task } from '../plan/missing-nodes.ts';
 import { describeDatabases } from '../plan/other-databases.ts';
 import { describePlace } from '../plan/places.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import { defaultAttempt, rollbackScript } from './script.ts';
 
 /** All attempts of one restore write the same file. @returns its path; undefined for a first attempt on an empty machine */
 export async function writeRollback(
-  plan: Plan,
+  plan: RestorePlan,
   helpers: readonly Helper[],
   reports: string,
 ): Promise<string | undefined> {
@@ -25,7 +25,7 @@ export async function writeRollback(
   if (!first || (!first.foundData && later.length === 0)) return undefined;
   const script = await rollbackScript(plan, helpers);
   const writeTo = async (directory: string): Promise<string> => {
-    const path = resolve(directory, `rollback-${plan.job.name}-${first.id}.sh`);
+    const path = resolve(directory, `rollback-${plan.request.name}-${first.id}.sh`);
     await mkdir(directory, { recursive: true });
     await replaceAtomically(path, (temporary) => createFile(temporary, script, 0o755));
     return path;
@@ -48,7 +48,7 @@ async function keepTools({ machine, id, image }: Helper): Promise<void> {
 
 /** Never fails: the engine may be what has stopped the restore. */
 export async function describeAside(
-  plan: Plan,
+  plan: RestorePlan,
   helpers: readonly Helper[],
   script: string | undefined,
 ): Promise<Task[]> {
@@ -112,7 +112,7 @@ async function listAside(helper: Helper): Promise<string[]> {
   ];
 }
 
-function describeRollback({ survey }: Plan, { record: { attempts } }: Helper, script: string): Task[] {
+function describeRollback({ survey }: RestorePlan, { record: { attempts } }: Helper, script: string): Task[] {
   const usual = defaultAttempt(attempts);
   const shares = survey.machines.flatMap(({ places }) =>
     places.filter(({ isShare, contents }) => isShare || contents?.isShare),

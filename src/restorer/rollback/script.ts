@@ -12,7 +12,7 @@ import { overlayOf } from '../deploy/real-deployment.ts';
 import { typedCompose, typedDeploy } from '../deploy/users-docker.ts';
 import type { Helper } from '../machine/helper.ts';
 import { type Attempt, type Cleared, stateDirectory } from '../machine/record.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { RestorePlan } from '../plan/plan.ts';
 import { waitingServices } from '../plan/services.ts';
 import { type EarlierState, stateBefore } from './earlier-state.ts';
 
@@ -23,7 +23,7 @@ export const defaultAttempt = (attempts: readonly Attempt[]): number =>
     attempts.findIndex(({ foundData }) => foundData),
   );
 
-export async function rollbackScript(plan: Plan, helpers: readonly Helper[]): Promise<string> {
+export async function rollbackScript(plan: RestorePlan, helpers: readonly Helper[]): Promise<string> {
   const [{ machine, record }] = helpers as [Helper];
   const { attempts } = record;
   const usual = defaultAttempt(attempts) + 1;
@@ -58,8 +58,8 @@ export async function rollbackScript(plan: Plan, helpers: readonly Helper[]): Pr
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 const call = (...argv: readonly string[]): string => commandLine(argv);
 
-async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): Promise<string[]> {
-  const isProject = orchestratorOf(plan.job).unit === 'project';
+async function stepsOf(plan: RestorePlan, helpers: readonly Helper[], since: string): Promise<string[]> {
+  const isProject = orchestratorOf(plan.request).unit === 'project';
   const machines = helpers.map((helper) => {
     const attempts = helper.record.attempts.filter(({ id }) => id >= since);
     return { helper, attempts, state: stateBefore(attempts, { isProject }) };
@@ -126,7 +126,7 @@ async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): P
 const parentsOf = (path: string): string[] =>
   path.lastIndexOf('/') > 0 ? [posix.dirname(path), ...parentsOf(posix.dirname(path))] : [];
 
-function stopWriters({ places }: Plan, { source, isFile, keep }: Cleared): string {
+function stopWriters({ places }: RestorePlan, { source, isFile, keep }: Cleared): string {
   // A container can also write through a volume that is bound to the path, or through a parent directory.
   const through = [
     ...places.flatMap((one) => (one.source === source && one.volume?.Name) || []),
@@ -135,7 +135,7 @@ function stopWriters({ places }: Plan, { source, isFile, keep }: Cleared): strin
   return call('stop_writers', source, ...toArguments({ file: isFile, keep, through }));
 }
 
-function putBack(plan: Plan, { targets, containers }: EarlierState): string[] {
+function putBack(plan: RestorePlan, { targets, containers }: EarlierState): string[] {
   return [
     'trap show_aside EXIT',
     ...targets.map((target) => stopWriters(plan, target)),
@@ -155,16 +155,21 @@ function putBack(plan: Plan, { targets, containers }: EarlierState): string[] {
   ];
 }
 
-async function startServices({ job, placement }: Plan, states: readonly EarlierState[]): Promise<string[]> {
+async function startServices(
+  { request, placement }: RestorePlan,
+  states: readonly EarlierState[],
+): Promise<string[]> {
   const [machine] = placement.machines;
   const containers = states.flatMap((state) => state.containers);
-  const commands = job.stacks.flatMap((stack): Promise<string>[] => {
+  const commands = request.stacks.flatMap((stack): Promise<string>[] => {
     const namesOf = (some: typeof containers): string[] =>
       stack.services
         .filter(({ fullName }) => some.some(({ service }) => service === fullName))
         .map(({ name }) => name);
     if (!stack.project)
-      return namesOf(containers).length > 0 ? [Promise.resolve(typedDeploy({ job, machine, stack }))] : [];
+      return namesOf(containers).length > 0
+        ? [Promise.resolve(typedDeploy({ request, machine, stack }))]
+        : [];
     const mounts = overlayOf(stack, states[0]?.volumes);
     const overlay = Object.keys(mounts.volumes).length > 0 ? mounts : undefined;
     const up = (mode: string, names: readonly string[]): Promise<string>[] =>
@@ -172,13 +177,13 @@ async function startServices({ job, placement }: Plan, states: readonly EarlierS
         ? []
         : [
             typedCompose(
-              { job, machine, stack },
+              { request, machine, stack },
               ['up', mode, '--no-deps', '--no-recreate', ...names],
               overlay,
             ),
           ];
     // A prune may have deleted the image of a service that has waited. That must not keep the others down.
-    const waiting = waitingServices(job).map(({ fullName }) => fullName);
+    const waiting = waitingServices(request).map(({ fullName }) => fullName);
     return [false, true].flatMap((waits) => {
       const some = containers.filter(({ service }) => waiting.includes(service) === waits);
       return [

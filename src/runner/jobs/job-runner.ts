@@ -38,7 +38,7 @@ interface JobRunnerOptions {
   readonly onRepeat?: ((drill: Drill) => void) | undefined;
 }
 
-interface Job extends Running {
+interface RunningDrill extends Running {
   readonly process: DrillProcess;
   /** Resolves when the drill ended and its journal is complete. */
   readonly done: Promise<void>;
@@ -46,7 +46,7 @@ interface Job extends Running {
 
 export class JobRunner {
   readonly #options: JobRunnerOptions;
-  readonly #running = new Set<Job>();
+  readonly #running = new Set<RunningDrill>();
   #waiting: readonly Drill[];
   /** Why an engine gets no more drills, by its address. */
   readonly #lost = new Map<string, string>();
@@ -181,7 +181,7 @@ export class JobRunner {
         print: (line) => print(jobs > 1 ? `${drill.name}: ${line}` : line),
       }),
     );
-    const job: Job = {
+    const job: RunningDrill = {
       drill,
       engine,
       process,

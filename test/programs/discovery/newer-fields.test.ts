@@ -1,7 +1,7 @@
 // A compose file in a backup may be written for a newer Compose than that of this machine.
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { requireRestorable } from '../../../src/operations/restore/find-job.ts';
+import { requireRestorable } from '../../../src/operations/restore/find-request.ts';
 import { findCompose } from '../../../src/lab/compose-program.ts';
 import { runProgram } from '../../../src/support/program/command.ts';
 import { needs } from '../../support/needs.ts';

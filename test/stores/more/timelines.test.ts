@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { readOf } from '../../../src/drill-kinds/stored-backup/stored-drill.ts';
 import { inspectBackups } from '../../../src/restorer/plan/inspect-backups.ts';
-import { findJob, requireRestorable } from '../../../src/operations/restore/find-job.ts';
+import { findRequest, requireRestorable } from '../../../src/operations/restore/find-request.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { loadDrills } from '../../../src/runner/select/drill-files.ts';
 import { toDrillFile } from '../../../src/drill/file-name.ts';
@@ -73,7 +73,7 @@ describe('the plan of a restore', () => {
     const [drill] = await loadDrills(toDrillFile(file));
     const name = basename(file, '.drill.yml');
     const options = { at: undefined, setsAside: false, only: [], reports: join(shop.path, 'reports') };
-    return inspectBackups(await findJob(name, requireRestorable(name, drill && readOf(drill)), options));
+    return inspectBackups(await findRequest(name, requireRestorable(name, drill && readOf(drill)), options));
   }
   const REFUSAL = [{ state: 'stop', subject: 'db', fix: expect.stringContaining('`timeline: 1`') }];
 

@@ -10,10 +10,10 @@ import { tiedServices } from '../../../restorer/deploy/stacks.ts';
 import { typedCompose } from '../../../restorer/deploy/users-docker.ts';
 import { dockerOn, type Machine } from '../../../restorer/machine/machine.ts';
 import type { Archiver } from '../../../restorer/plan/archiving.ts';
-import { hasService, type Job, stackOf } from '../../../restorer/plan/job.ts';
+import { hasService, type RestoreRequest, stackOf } from '../../../restorer/plan/request.ts';
 import { replaceLostNodes, type Task } from '../../../restorer/plan/missing-nodes.ts';
 import { homesOf } from '../../../restorer/plan/placement.ts';
-import type { Plan } from '../../../restorer/plan/plan.ts';
+import type { RestorePlan } from '../../../restorer/plan/plan.ts';
 import { waitingServices } from '../../../restorer/plan/services.ts';
 import { withoutAnySecret } from '../../../support/redaction/names.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
@@ -35,14 +35,14 @@ interface Observed {
 }
 
 export async function listLeftToDo(
-  plan: Plan,
+  plan: RestorePlan,
   result: Outcome['result'],
   { ran, missingImages, archiving }: Observed,
 ): Promise<Task[]> {
-  const { job, placement, survey } = plan;
+  const { request, placement, survey } = plan;
   const [machine] = placement.machines;
-  const isTrial = job.purpose === 'trial';
-  const onNewMachine = (text: string): Task[] => (job.only || isTrial ? [] : [say(text)]);
+  const isTrial = request.purpose === 'trial';
+  const onNewMachine = (text: string): Task[] => (request.only || isTrial ? [] : [say(text)]);
   const inactive = ran.filter(
     ({ id, service }) => service === '' && survey.machines[0]?.containers.some(({ Id }) => Id === id),
   );
@@ -50,9 +50,9 @@ export async function listLeftToDo(
     ...onNewMachine(
       'If this is a new machine, make sure that the old machine is off, and stays off: two running copies of the application would both send mail and make backups.',
     ),
-    ...adviseOnArchiving(job, archiving),
+    ...adviseOnArchiving(request, archiving),
     ...(await ofExpectations(plan)),
-    ...(isTrial ? AFTER_TRIAL : [say(adviseOnUse(job, result))]),
+    ...(isTrial ? AFTER_TRIAL : [say(adviseOnUse(request, result))]),
     ...plan.machines.flatMap(({ machine: { name } }, index) =>
       (missingImages[index] ?? []).map((image) =>
         say(
@@ -69,55 +69,58 @@ export async function listLeftToDo(
       'Recreate anything that the compose files do not define, such as a cron job for backups.',
     ),
     ...nameAddedVolumes(plan),
-    ...(orchestratorOf(job).hasNodes ? await ofSwarm(plan) : []),
+    ...(orchestratorOf(request).hasNodes ? await ofSwarm(plan) : []),
   ];
 }
 
-function adviseOnUse(job: Job, result: Outcome['result']): string {
+function adviseOnUse(request: RestoreRequest, result: Outcome['result']): string {
   if (result === 'check-failed')
-    return `Do not send users to the restored application yet. Fix the cause of the failed check. Then run the same command again. If the backup is at fault, ${adviseOlderBackup(job)}.`;
+    return `Do not send users to the restored application yet. Fix the cause of the failed check. Then run the same command again. If the backup is at fault, ${adviseOlderBackup(request)}.`;
   if (result === 'unproven')
-    return `Look into the check that is unproven before you send users to the restored application. If the backup lacks data, ${adviseOlderBackup(job)}.`;
-  if (job.only)
+    return `Look into the check that is unproven before you send users to the restored application. If the backup lacks data, ${adviseOlderBackup(request)}.`;
+  if (request.only)
     return 'Check the application. The restore targets that you did not select with --only are unchanged, so they may be newer than the restored data.';
-  return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;
+  return `Check the application. Then point its DNS records to ${orchestratorOf(request).words.machines}.`;
 }
 
-async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped[]): Promise<Task[]> {
-  const waiting = waitingServices(job).filter(({ fullName }) =>
-    job.only && orchestratorOf(job).reusesContainers
+async function ofWaiting(
+  { request, placement, survey }: RestorePlan,
+  ran: readonly Stopped[],
+): Promise<Task[]> {
+  const waiting = waitingServices(request).filter(({ fullName }) =>
+    request.only && orchestratorOf(request).reusesContainers
       ? ran.some(({ service }) => service === fullName)
       : survey.scope.stopped.has(fullName),
   );
   return withCommands(
     'Start the services that wait, once you trust the data. Backups of a bad restore can push good backups out of the retention period:',
-    await typeStarts(job, placement.machines[0], waiting),
+    await typeStarts(request, placement.machines[0], waiting),
   );
 }
 
-async function ofExpectations(plan: Plan): Promise<Task[]> {
+async function ofExpectations(plan: RestorePlan): Promise<Task[]> {
   const text = 'These expectations may change data, so they were not run. Run them if they are harmless:';
-  const published = commandsOf(plan.job).map(
+  const published = commandsOf(plan.request).map(
     ({ in: name }) => `# the \`command\` for ${name} in the drill file`,
   );
   return withCommands(text, await typeExpectations(plan)).map((task) => ({ ...task, published }));
 }
 
-const commandsOf = ({ drill }: Pick<Job, 'drill'>) =>
+const commandsOf = ({ drill }: Pick<RestoreRequest, 'drill'>) =>
   drill.expect.flatMap((one) =>
     'command' in one
       ? { in: one.in, argv: typeof one.command === 'string' ? ['sh', '-c', one.command] : one.command }
       : [],
   );
 
-const typeExpectations = ({ job, placement: { machines, allowed } }: Plan): Promise<string[]> =>
+const typeExpectations = ({ request, placement: { machines, allowed } }: RestorePlan): Promise<string[]> =>
   Promise.all(
-    commandsOf(job).map(async ({ in: name, argv: written }) => {
+    commandsOf(request).map(async ({ in: name, argv: written }) => {
       const argv = written.map(withoutAnySecret);
-      const service = findService(name, job.stacks, 'expect');
+      const service = findService(name, request.stacks, 'expect');
       const machine = allowed.get(service.fullName)?.[0] ?? machines[0];
       if (service.inProject)
-        return typedCompose({ job, machine, stack: stackOf(service, job) }, [
+        return typedCompose({ request, machine, stack: stackOf(service, request) }, [
           'exec',
           '-T',
           service.name,
@@ -135,11 +138,15 @@ const typeExpectations = ({ job, placement: { machines, allowed } }: Plan): Prom
 const typeRelease = (machine: Machine, service: string): string =>
   dockerOn(machine, 'service', 'update', '--detach', '--constraint-rm', startConstraint(service), service);
 
-const typeStarts = (job: Job, machine: Machine, services: readonly ServiceFacts[]): Promise<string[]> =>
+const typeStarts = (
+  request: RestoreRequest,
+  machine: Machine,
+  services: readonly ServiceFacts[],
+): Promise<string[]> =>
   Promise.all(
     services.map(async (service) =>
       service.inProject
-        ? typedCompose({ job, machine, stack: stackOf(service, job) }, [
+        ? typedCompose({ request, machine, stack: stackOf(service, request) }, [
             'up',
             '--detach',
             '--no-recreate',
@@ -149,9 +156,9 @@ const typeStarts = (job: Job, machine: Machine, services: readonly ServiceFacts[
     ),
   );
 
-const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
-  servicesOf(job).flatMap(({ name, fullName }) =>
-    [...(addedVolumes(job.targets).get(fullName) ?? [])]
+const nameAddedVolumes = ({ request, places }: RestorePlan): Task[] =>
+  servicesOf(request).flatMap(({ name, fullName }) =>
+    [...(addedVolumes(request.targets).get(fullName) ?? [])]
       .filter(([volume]) => places.some(({ source, entries }) => source === volume && entries.length > 0))
       .map(([volume, path]) =>
         say(
@@ -160,13 +167,13 @@ const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
       ),
   );
 
-async function ofSwarm(plan: Plan): Promise<Task[]> {
-  const { job, placement } = plan;
+async function ofSwarm(plan: RestorePlan): Promise<Task[]> {
+  const { request, placement } = plan;
   const [manager] = placement.machines;
   const held = (await manager.engine.services.list())
     .filter(({ Spec }) => Spec.TaskTemplate.Placement?.Constraints?.includes(startConstraint(Spec.Name)))
     .map(({ Spec }) => Spec.Name)
-    .filter((name) => !hasService(job, name))
+    .filter((name) => !hasService(request, name))
     .filter((name) => !placement.members.some(({ Spec }) => Spec.Labels?.[startLabel(name)] === 'yes'));
   return [
     ...tiedServices(plan).map(({ name, fullName }) =>

@@ -5,10 +5,10 @@ import { count } from '../../../support/count.ts';
 import { causesOf, DrillError, hintOf, reasonOf, wordsOf } from '../../../support/errors.ts';
 import { fullDiskIn } from '../../../support/program/machine-failure.ts';
 import type { Task } from '../../../restorer/plan/missing-nodes.ts';
-import type { Plan } from '../../../restorer/plan/plan.ts';
+import type { RestorePlan } from '../../../restorer/plan/plan.ts';
 
 export interface Outcome {
-  readonly plan: Plan;
+  readonly plan: RestorePlan;
   /** With the first three, all data is there, and the services were started. After `unfinished`, the same command goes on. */
   readonly result: 'restored' | 'check-failed' | 'unproven' | 'unfinished';
   readonly reason: string;
@@ -26,13 +26,13 @@ export interface Outcome {
 export const isFinished = ({ result }: Outcome): boolean => result === 'restored' || result === 'unproven';
 
 /** In a command of several projects, `--at` would apply to the finished ones, too. */
-export const adviseOlderBackup = ({ name, finishedBefore = [] }: Plan['job']): string =>
+export const adviseOlderBackup = ({ name, finishedBefore = [] }: RestorePlan['request']): string =>
   finishedBefore.length === 0
     ? 'add --at with an earlier day to restore an older backup'
     : `restore an older backup of this project alone, with \`swarm-drill restore ${name} --at <day>\``;
 
 export function judgeChecks(
-  { job, gaps }: Plan,
+  { request, gaps }: RestorePlan,
   checks: readonly CheckResult[],
 ): Pick<Outcome, 'result' | 'reason' | 'checks'> {
   const failed = checks.find(({ result }) => result === 'fail');
@@ -41,7 +41,7 @@ export function judgeChecks(
   if (open) return { checks, result: 'unproven', reason: `${open.claim ?? open.name}: ${open.detail}` };
   const passed = countStatus(checks, 'pass');
   const skipped = countStatus(checks, 'not checked');
-  const data = job.only ? `the data of ${[...job.only].join(', ')}` : 'the data';
+  const data = request.only ? `the data of ${[...request.only].join(', ')}` : 'the data';
   const except =
     gaps.length > 0
       ? `. Not restored, as the drill declares: ${gaps.map(({ name }) => name).join(', ')}`
@@ -49,11 +49,11 @@ export function judgeChecks(
   return {
     checks,
     result: 'restored',
-    reason: `${data} is back${job.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${skipped > 0 ? ` (${skipped} not checked)` : ''}${except}`,
+    reason: `${data} is back${request.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${skipped > 0 ? ` (${skipped} not checked)` : ''}${except}`,
   };
 }
 
-export function stoppedBy(plan: Plan, cause: unknown): Outcome {
+export function stoppedBy(plan: RestorePlan, cause: unknown): Outcome {
   const known = causesOf(cause).filter((one) => one instanceof DrillError);
   const output = known.find((one) => one.output)?.output;
   const isFull = fullDiskIn(`${wordsOf(cause)}\n${output ?? ''}`) !== undefined;
@@ -64,7 +64,7 @@ export function stoppedBy(plan: Plan, cause: unknown): Outcome {
     isFull && known[0]?.code !== 'cannot-set-aside'
       ? 'Free some disk space. `docker system df` and `df -h` on that machine show what uses it.'
       : hintOf(cause);
-  const again = `Run the same restore command again to resume the restore.${isOfBackup ? ` If the backup is damaged, ${adviseOlderBackup(plan.job)}.` : ''}`;
+  const again = `Run the same restore command again to resume the restore.${isOfBackup ? ` If the backup is damaged, ${adviseOlderBackup(plan.request)}.` : ''}`;
   return {
     plan,
     result: 'unfinished',

@@ -42,7 +42,7 @@ export async function writeReport(
   const report = {
     schema: 'swarm-drill/restore@1',
     tool: toolVersion(),
-    drill: plan.job.name,
+    drill: plan.request.name,
     machines: plan.placement.machines.map(({ name }) => name),
     startedAt: steps[0]?.startedAt ?? utcNow(),
     endedAt: utcNow(),

@@ -5,7 +5,7 @@ import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { serviceOf } from '../../../lab/swarm/service/containers.ts';
 import type { Machine } from '../../../restorer/machine/machine.ts';
 import { readRecords } from '../../../restorer/machine/read-records.ts';
-import { hasService } from '../../../restorer/plan/job.ts';
+import { hasService } from '../../../restorer/plan/request.ts';
 
 /** False if the owner has rolled the project back, has begun another restore of it, or has removed it. */
 export async function isStillRestored(machine: Machine, read: ReadDrill): Promise<boolean> {

@@ -3,19 +3,19 @@ import { posix } from 'node:path';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { backupIdOf, plainFilesOf } from '../../../restorer/plan/leftovers.ts';
 import { describePlace, type Place } from '../../../restorer/plan/places.ts';
-import type { Plan } from '../../../restorer/plan/plan.ts';
+import type { RestorePlan } from '../../../restorer/plan/plan.ts';
 import { type Row, stop } from '../../../restorer/plan/row.ts';
 
 /** The same files for the same target are no conflict: they are restored once. */
-export function judgeOverlaps(plans: readonly Plan[]): Row[] {
-  const targets = plans.flatMap(({ job, survey }) =>
+export function judgeOverlaps(plans: readonly RestorePlan[]): Row[] {
+  const targets = plans.flatMap(({ request, survey }) =>
     survey.machines.flatMap(({ machine, places }) =>
       places
         .filter(({ entries }) => entries.length > 0)
         .map((place) => {
-          const stored = plainFilesOf(job, place);
+          const stored = plainFilesOf(request, place);
           return {
-            drill: job.name,
+            drill: request.name,
             node: machine.name,
             place,
             files: stored && `${place.source} ${backupIdOf(stored)}`,

@@ -75,16 +75,16 @@ export const PlanRecord = z.object({
 });
 export type PlanRecord = z.infer<typeof PlanRecord>;
 /** A plan with the SHA-256 of its file. */
-export type Plan = PlanRecord & { readonly digest: string };
+export type EvidencePlan = PlanRecord & { readonly digest: string };
 
 /** @throws Unreadable */
-export const parsePlan = (file: Uint8Array): Plan => ({
+export const parsePlan = (file: Uint8Array): EvidencePlan => ({
   ...parseJson(PlanRecord, file),
   digest: sha256(file),
 });
 
 /** Returns the plan of a run; undefined for a run without one, such as a merged one. @throws DrillError `usage` if it is damaged */
-export async function readPlan(directory: string): Promise<Plan | undefined> {
+export async function readPlan(directory: string): Promise<EvidencePlan | undefined> {
   const file = join(directory, PLAN_FILE);
   const bytes = await readFile(file).catch(() => undefined);
   return bytes && parseFile(file, () => parsePlan(bytes));

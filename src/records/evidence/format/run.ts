@@ -13,7 +13,7 @@ import {
   TEST_RESULT_FILE,
 } from './files.ts';
 import { attempt, type Problem } from './json.ts';
-import { parsePlan, type Plan } from './plan.ts';
+import { parsePlan, type EvidencePlan } from './plan.ts';
 import { EVIDENCE, type EvidencePredicate, TEST_RESULT, type TestResult } from './predicate.ts';
 import { parseSignedStatement, parseStatement, type Statement } from './statement.ts';
 
@@ -27,7 +27,7 @@ export interface StoredRun {
   /** Null if there is none, and if it can't be read: `problems` says why. So for the others. */
   readonly statement: Statement<EvidencePredicate> | null;
   readonly testResult: Statement<TestResult> | null;
-  readonly plan: Plan | null;
+  readonly plan: EvidencePlan | null;
   readonly attestations: readonly Attestation[];
   /** Of the files above that can't be read. */
   readonly problems: readonly Problem[];
@@ -77,11 +77,11 @@ export function requireReadable({ path, problems }: StoredRun): void {
 }
 
 /** Returns the plan of a run, or those of the runs that it was merged from. */
-export const plansOf = ({ plan, merged }: StoredRun): readonly Plan[] =>
+export const plansOf = ({ plan, merged }: StoredRun): readonly EvidencePlan[] =>
   plan ? [plan] : merged.flatMap(plansOf);
 
 /** Returns what people stated before the run, from the first plan that has it. */
-export const factsOf = (run: StoredRun): Plan['facts'] =>
+export const factsOf = (run: StoredRun): EvidencePlan['facts'] =>
   plansOf(run).find(({ facts }) => facts)?.facts ?? null;
 
 /** Returns the digest that each file must have. Pages that were rendered again for an attestation have that of the newest one. */

@@ -5,7 +5,7 @@ import { drillsOfRule, findGaps, nameOfRule, parseDuration } from '../format/dur
 import type { Frequency } from '../format/facts.ts';
 import type { DrillResult } from '../format/ledger.ts';
 import { countedTime, isPaused, type Pause } from '../format/pauses.ts';
-import type { Plan } from '../format/plan.ts';
+import type { EvidencePlan } from '../format/plan.ts';
 import { laterName } from '../format/renames.ts';
 import { plansOf } from '../format/run.ts';
 import { closedIn, type Ledger } from './ledger.ts';
@@ -42,7 +42,7 @@ export interface Obligation {
   readonly state: 'recovered' | 'paused' | 'waiting';
 }
 
-export const listPlans = ({ runs }: Reports): Plan[] =>
+export const listPlans = ({ runs }: Reports): EvidencePlan[] =>
   runs.flatMap(plansOf).toSorted((a, b) => a.recordedAt.localeCompare(b.recordedAt));
 
 /** Returns the pauses of the newest plan, which count for any time: people may explain a night long after it. */
@@ -105,11 +105,11 @@ function listResults(ledger: Ledger, find: Reports['find']): TimedResult[] {
 
 function findStart(
   rule: Frequency,
-  plans: readonly Plan[],
+  plans: readonly EvidencePlan[],
   ledger: Ledger,
   find: Reports['find'],
 ): RuleStart {
-  const hasRule = ({ facts }: Plan): boolean =>
+  const hasRule = ({ facts }: EvidencePlan): boolean =>
     facts?.frequency?.some((other) => nameOfRule(other) === nameOfRule(rule)) ?? false;
   const starts = ledger.entries.filter(({ event }) => event === 'start');
   const { run = '', recordedAt: at = '' } = plans.find(hasRule) ?? {};

@@ -7,7 +7,7 @@ import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
 import { judgeChecks } from '../../../../src/operations/restore/outcome/outcome.ts';
 import { writeReport } from '../../../../src/operations/restore/outcome/report.ts';
-import type { Plan } from '../../../../src/restorer/plan/plan.ts';
+import type { RestorePlan } from '../../../../src/restorer/plan/plan.ts';
 import { printOutcome } from '../../../../src/terminal/restore-view.ts';
 
 test('a restore shows a check without data as not checked, and does not count it as passed', async () => {
@@ -26,11 +26,11 @@ test('a restore shows a check without data as not checked, and does not count it
     ),
   );
   const plan = {
-    job: { name: 'shop' },
+    request: { name: 'shop' },
     gaps: [],
     sections: [],
     placement: { machines: [] },
-  } as unknown as Plan;
+  } as unknown as RestorePlan;
   const outcome = { plan, ...judgeChecks(plan, checks), remarks: [], leftToDo: [] };
 
   printOutcome(outcome);
@@ -49,7 +49,7 @@ test('an unproven restore names an expectation by its sentence', () => {
     required: true,
     detail: 'no answer',
   } as CheckResult;
-  const plan = { job: { name: 'shop' }, gaps: [] } as unknown as Plan;
+  const plan = { request: { name: 'shop' }, gaps: [] } as unknown as RestorePlan;
   expect(judgeChecks(plan, [check]).reason).toBe('db: select 1: no answer');
   expect(judgeChecks(plan, [{ ...check, claim: 'the query should succeed' }]).reason).toBe(
     'the query should succeed: no answer',

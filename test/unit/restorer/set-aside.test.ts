@@ -1,15 +1,15 @@
 // What a restore says of the data that it has set aside, when its engine no longer answers.
 import { expect, test } from 'vitest';
-import { connect } from '../../../../src/lab/engine/connect.ts';
-import type { Helper } from '../../../../src/restorer/machine/helper.ts';
-import type { Plan } from '../../../../src/restorer/plan/plan.ts';
-import { describeAside } from '../../../../src/restorer/rollback/rollback.ts';
+import { connect } from '../../../src/lab/engine/connect.ts';
+import type { Helper } from '../../../src/restorer/machine/helper.ts';
+import type { RestorePlan } from '../../../src/restorer/plan/plan.ts';
+import { describeAside } from '../../../src/restorer/rollback/rollback.ts';
 
 const engine = connect('unix:///nowhere/docker.sock');
 const machine = { engine, subject: 'shop', info: { DockerRootDir: '/var/lib/docker' } };
 const describeAfter = (attempt: object) =>
   describeAside(
-    {} as Plan,
+    {} as RestorePlan,
     [{ machine, id: 'helper', record: { attempts: [attempt] } } as unknown as Helper],
     undefined,
   );

@@ -7,11 +7,11 @@ import { isFromBackup, type Target } from '../../project/drill-file/targets.ts';
 import { findPath } from '../../project/mounts/lookup.ts';
 import { findBackup } from '../../restorer/find-backup.ts';
 import type { Purpose } from '../../restorer/machine/record.ts';
-import { type Job, jobOf } from '../../restorer/plan/job.ts';
+import { type RestoreRequest, requestOf } from '../../restorer/plan/request.ts';
 import { restorerOf } from '../../restorer/restorer.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 
-export interface JobOptions {
+export interface RequestOptions {
   readonly at: string | undefined;
   readonly setsAside: boolean;
   readonly setsAsideOthers?: boolean;
@@ -56,11 +56,11 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
 }
 
 /** @throws DrillError as a drill does while it looks into the store */
-export async function findJob(
+export async function findRequest(
   name: string,
   drill: ReadDrill,
-  { at, setsAside, setsAsideOthers = false, purpose, reports, only: names }: JobOptions,
-): Promise<Job> {
+  { at, setsAside, setsAsideOthers = false, purpose, reports, only: names }: RequestOptions,
+): Promise<RestoreRequest> {
   const read = { ...drill, targets: drill.targets.map(whole) };
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
@@ -69,7 +69,7 @@ export async function findJob(
     const hint = [error.hint, useOlder].filter(Boolean).join(' ');
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });
-  return { ...(await jobOf(name, read, found, reports)), setsAside, setsAsideOthers, purpose, only };
+  return { ...(await requestOf(name, read, found, reports)), setsAside, setsAsideOthers, purpose, only };
 }
 
 /** The entry of a server selects all of its dumps. @throws DrillError `usage` */

@@ -1,8 +1,8 @@
 // Which of the services that a restore starts can write to the backup source.
 import { expect, test } from 'vitest';
-import type { ReadDrill } from '../../../../src/pipeline/plan/read-drill.ts';
-import { describeSourceWriters } from '../../../../src/restorer/plan/source-writers.ts';
-import { readFiles } from '../../project/compose/files.ts';
+import type { ReadDrill } from '../../../src/pipeline/plan/read-drill.ts';
+import { describeSourceWriters } from '../../../src/restorer/plan/source-writers.ts';
+import { readFiles } from '../project/compose/files.ts';
 
 const STACK = `
 services:

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { sampleFiles } from '../../../../src/pipeline/locate/search/gaps-sample.ts';
-import type { StoredFile } from '../../../../src/sources/store.ts';
-import { allDataIsRestored } from '../../../../src/pipeline/verify/checks/gaps.ts';
-import { found } from '../../../../src/pipeline/verify/checks/wording/gaps.ts';
-import type { Gap } from '../../../../src/restorer/plan/gaps.ts';
+import { sampleFiles } from '../../../src/pipeline/locate/search/gaps-sample.ts';
+import type { StoredFile } from '../../../src/sources/store.ts';
+import { allDataIsRestored } from '../../../src/pipeline/verify/checks/gaps.ts';
+import { found } from '../../../src/pipeline/verify/checks/wording/gaps.ts';
+import type { Gap } from '../../../src/restorer/plan/gaps.ts';
 
 const declared: Gap = { name: 'cache', isDeclared: true, reason: 'it is declared empty', fix: '' };
 const finding = found('data-not-restored', { subject: 'radio', target: { name: 'radio', services: [] } });

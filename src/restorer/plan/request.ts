@@ -13,7 +13,7 @@ import type { Purpose } from '../machine/record.ts';
 import { listNeeded } from './needed.ts';
 import { findSidecars } from './sidecars.ts';
 
-export interface Job extends ReadDrill {
+export interface RestoreRequest extends ReadDrill {
   /** Of the drill. */
   readonly name: string;
   readonly found: FoundBackup;
@@ -40,16 +40,16 @@ export interface Job extends ReadDrill {
   readonly finishedBefore?: readonly string[];
 }
 
-export const isSelected = ({ only }: Job, target: Target): boolean =>
+export const isSelected = ({ only }: RestoreRequest, target: Target): boolean =>
   !only || !isFromBackup(target) || only.has(target.name);
 
-/** Returns the job of a plain restore, for a backup that was already found. */
-export const jobOf = async (
+/** Returns the request of a plain restore, for a backup that was already found. */
+export const requestOf = async (
   name: string,
   read: ReadDrill,
   found: FoundBackup,
   reports = DEFAULT_REPORTS,
-): Promise<Job> => ({
+): Promise<RestoreRequest> => ({
   ...read,
   name,
   found,
@@ -65,18 +65,18 @@ export const describeBackup = ({ item }: StoredTarget): string =>
   `${item.path} of ${formatDate(item.changedAt)} (${item.pointName})`;
 
 /** With those of `leave-out`. */
-export const allServices = ({ stacks }: Pick<Job, 'stacks'>): ServiceFacts[] =>
+export const allServices = ({ stacks }: Pick<RestoreRequest, 'stacks'>): ServiceFacts[] =>
   stacks.flatMap(({ services }) => services);
 
 /** @param name a full name */
-export const hasService = (job: Pick<Job, 'stacks'>, name: string): boolean =>
-  allServices(job).some(({ fullName }) => fullName === name);
+export const hasService = (request: Pick<RestoreRequest, 'stacks'>, name: string): boolean =>
+  allServices(request).some(({ fullName }) => fullName === name);
 
-/** Returns the job as the code of a drill has to see it when it starts services. */
-export const holdingSidecars = (job: Job): Job => ({
-  ...job,
-  leftOut: new Set([...job.leftOut, ...job.sidecars.keys()]),
+/** Returns the request as the loaders have to see it when they start services. */
+export const holdingSidecars = (request: RestoreRequest): RestoreRequest => ({
+  ...request,
+  leftOut: new Set([...request.leftOut, ...request.sidecars.keys()]),
 });
 
-export const stackOf = (service: ServiceFacts, { stacks }: Job): StackFacts =>
+export const stackOf = (service: ServiceFacts, { stacks }: RestoreRequest): StackFacts =>
   stacks.find(({ services }) => services.includes(service)) as StackFacts;
