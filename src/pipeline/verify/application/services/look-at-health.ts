@@ -1,20 +1,17 @@
 // Whether the healthcheck of a running container passes. Swarm replaces an unhealthy task, but Compose leaves such a container running.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isAhead } from '../../../../drill/rto.ts';
-import { outputOf } from '../../../../lab/engine/process.ts';
 import { monotonic, seconds } from '../../../../support/clock.ts';
 import { type Answer, waitUntil } from '../../../../support/poll.ts';
 import { errorLine } from '../../../../support/program/command-reason.ts';
 import { scaled } from '../../../../support/timeout-scale.ts';
-import { type Container, readLastError } from '../../../deploy/lives.ts';
+import { readLastError } from '../../../deploy/lives.ts';
+import { runHealthcheck } from './healthcheck.ts';
 import { type Looking, type SeenService, TO_SETTLE } from './look-at-service.ts';
 import { type Seen, troubleOf } from './seen.ts';
 import { found } from './wording.ts';
 
 /** A healthcheck may be expensive, and competes with the start that it waits for. */
 const BETWEEN_PROBES = seconds(2);
-/** Docker's default, in ns. */
-const PROBE_TIMEOUT = 30e9;
 
 /** Returns undefined for a service without a healthcheck, and for a container that ends meanwhile. */
 export async function lookAtHealth(
@@ -32,7 +29,7 @@ export async function lookAtHealth(
     const isOver = monotonic() >= settledAt && !isStarting;
     if (State.Health?.Status === 'healthy') return { done: { ...seen, trouble: undefined } };
     if (isOver || monotonic() - probedAt >= BETWEEN_PROBES) {
-      if (await passesNow(container)) return { done: { ...seen, trouble: undefined } };
+      if ((await runHealthcheck(container))?.passes) return { done: { ...seen, trouble: undefined } };
       probedAt = monotonic();
     }
     if (!isOver) return { notYet: 'its healthcheck has not passed yet' };
@@ -45,16 +42,4 @@ export async function lookAtHealth(
   // This limit runs out only if the engine does not answer.
   const longest = Math.max(settledAt, deadlines.of(seen.key)?.at ?? 0) - monotonic();
   return waitUntil(service.name, look, { limit: seconds(Math.max(longest, 0) + 120) });
-}
-
-/** Runs the healthcheck as the engine does, whose own first run may be minutes away. */
-async function passesNow({ node, inspection: { Id, Config } }: Container): Promise<boolean> {
-  const [form, ...words] = Config.Healthcheck?.Test ?? [];
-  const argv = form === 'CMD-SHELL' ? ['/bin/sh', '-c', ...words] : words;
-  const probe = node.engine.containers.startProcess(Id, argv).then(outputOf);
-  const timeout = (Config.Healthcheck?.Timeout || PROBE_TIMEOUT) / 1e6;
-  return Promise.race([
-    probe.then(({ exitCode }) => exitCode === 0).catch(() => false),
-    sleep(timeout, false, { ref: false }),
-  ]);
 }

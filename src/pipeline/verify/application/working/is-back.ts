@@ -12,7 +12,7 @@ import { explainMissing, findCrash } from '../../../deploy/running.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { found as foundOfServices } from '../services/wording.ts';
 import { portsOf } from '../../expect/proposal.ts';
-import { runHealthcheck } from './healthcheck.ts';
+import { runHealthcheck } from '../services/healthcheck.ts';
 import { askFronts, findRunning, isAnswer, type Working } from './look.ts';
 import { describeBack, found, IS_BACK } from './wording.ts';
 
@@ -100,7 +100,11 @@ export const worksAsBefore = (
 ): Check => ({
   kind: 'works-as-before',
   ...IS_BACK,
-  ruleFiles: ['pipeline/verify/application/working/', 'pipeline/verify/application/services/ask-pages.py'],
+  ruleFiles: [
+    'pipeline/verify/application/working/',
+    'pipeline/verify/application/services/ask-pages.py',
+    'pipeline/verify/application/services/healthcheck.ts',
+  ],
   required: true,
   covers: [],
   async observe() {

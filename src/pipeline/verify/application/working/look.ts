@@ -6,7 +6,7 @@ import { type Container, readLives } from '../../../deploy/lives.ts';
 import { servicesToStart, type Session, withoutSidecars } from '../../../deploy/session.ts';
 import { type Asking, askPages } from '../services/ask-pages.ts';
 import { portsOf } from '../../expect/proposal.ts';
-import { runHealthcheck } from './healthcheck.ts';
+import { runHealthcheck } from '../services/healthcheck.ts';
 
 /** A running service before the failure. */
 export interface Working {
