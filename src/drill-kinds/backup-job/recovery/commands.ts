@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { SWARM_PORT } from '../../../lab/swarm/membership.ts';
 import { startConstraint } from '../../../lab/swarm/service/hold.ts';
 import { DRILL_VARIABLE } from '../../../model/failure.ts';
-import type { ReadValue } from '../../../pipeline/deploy/externals.ts';
+import { listExternalValues, type ReadValue } from '../../../pipeline/deploy/externals.ts';
 import type { PlannedNode } from '../../../pipeline/deploy/nodes.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import type { Stacks } from '../../../pipeline/deploy/session.ts';
@@ -71,10 +71,20 @@ export class Commands {
     );
   }
 
+  /** Restarts Docker in the two cases in which `forceNewCluster` does. */
   forceCluster(): StepOptions {
+    const force = 'docker swarm init --force-new-cluster --advertise-addr "$ADDRESS"';
+    const probe = 'swarm-drill-probe';
     return this.#typed(
-      'Switch off the lost managers, and make this one the only manager. If the swarm is locked, add `--autolock` to the first command. If no node is listed after a minute, restart Docker.',
-      ['docker swarm init --force-new-cluster --advertise-addr "$ADDRESS"', AWAIT_LEADER],
+      'Switch off the lost managers, and make this one the only manager. These lines restart Docker, with its containers, if it has no leader after a minute, or if it refuses an overlay network. If the swarm is locked, add `--autolock` to `swarm init`, and run `docker swarm unlock` after a restart.',
+      [
+        force,
+        `timeout 60 sh -c '${AWAIT_LEADER}' ||`,
+        `  { systemctl restart docker && ${force}; }`,
+        AWAIT_LEADER,
+        `if docker network create --driver overlay ${probe}; then docker network rm ${probe}`,
+        `else systemctl restart docker && ${AWAIT_LEADER}; fi`,
+      ],
     );
   }
 
@@ -109,9 +119,11 @@ export class Commands {
     missing: readonly Pick<ReadValue, 'kind' | 'name'>[] = [],
     networks: readonly string[] = [],
   ): StepOptions {
+    // All of them are named, so that a variable means the same in every section of the plan.
+    const variables = nameVariables([...listExternalValues(this.#layout.stacks), ...missing]);
     const files = missing.map(({ kind, name }) => ({
       line: commandLine(['docker', kind, 'create', name]),
-      name: `${kind}_${name}`.replaceAll(/\W/g, '_').toUpperCase(),
+      name: variables.get(`${kind}_${name}`) as string,
       about: `file with the value of the ${kind} ${name}`,
     }));
     const lines = [
@@ -281,6 +293,19 @@ export class Commands {
 /** For a container with the share at /share. $0 is the name of the volume. */
 export const MOVE_AWAY =
   'to=$(mktemp -d "/aside/$0.XXXXXX") && cp -a /share/. "$to" && find /share -mindepth 1 -delete';
+
+/** Returns a shell variable for each `<kind>_<name>`. Names such as `a-b` and `a_b` get different ones. */
+function nameVariables(values: readonly Pick<ReadValue, 'kind' | 'name'>[]): Map<string, string> {
+  const variables = new Map<string, string>();
+  for (const key of new Set(values.map(({ kind, name }) => `${kind}_${name}`))) {
+    const plain = key.replaceAll(/\W/g, '_').toUpperCase();
+    const taken = new Set(variables.values());
+    let variable = plain;
+    for (let number = 2; taken.has(variable); number++) variable = `${plain}_${number}`;
+    variables.set(key, variable);
+  }
+  return variables;
+}
 
 const holdLine = (service: string): string =>
   commandLine(['docker', 'service', 'update', '-d', '--constraint-add', startConstraint(service), service]);

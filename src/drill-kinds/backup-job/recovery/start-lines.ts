@@ -1,16 +1,22 @@
 // The lines that start an application on real machines, with production's values of the variables in its compose files.
 import { dirname, isAbsolute, relative } from 'node:path';
-import { holdInComposeFile } from '../../../lab/swarm/service/hold.ts';
+import { holdInComposeFile, startConstraint } from '../../../lab/swarm/service/hold.ts';
 import { DRILL_VARIABLE } from '../../../model/failure.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { findNetworkUsers, findSidecarsOfStacks } from '../../../project/sidecars/of-stacks.ts';
-import { commandLine } from '../../../support/program/shell.ts';
+import { commandLine, pathInShell } from '../../../support/program/shell.ts';
 import { PROJECT } from '../../../support/project.ts';
 
 export const RESTORE = `npx swarm-drill restore "$${DRILL_VARIABLE}"`;
 
 /** Only the drill of the stored backup knows whether production has any. A project may lack that drill. */
 const SET_VARIABLES = [`values=$([ -z "$${DRILL_VARIABLE}" ] || ${RESTORE} --print-env)`, 'eval "$values"'];
+
+/** Rewrites a report's line for a reader who knows whether production has variables. Released reports have the same text. */
+export const withKnownVariables = (line: string, hasVariables: boolean): string =>
+  line.replaceAll(`${SET_VARIABLES.join(' && ')} && `, () =>
+    hasVariables ? `values=$(${RESTORE} --print-env) &&\n eval "$values" &&\n ` : '',
+  );
 
 /** @param held full names of the services of a swarm that wait until a restore starts them */
 export function startLine(stack: StackFacts, held: readonly string[] = []): string {
@@ -29,14 +35,36 @@ export function startLine(stack: StackFacts, held: readonly string[] = []): stri
 
 /** A restore starts only the containers that it has stopped. This starts the others, except the backup sidecars. */
 export function resumeLines(stack: StackFacts): string[] {
-  const sidecars = findSidecarsOfStacks([stack]);
-  const users = findNetworkUsers(stack, sidecars);
-  const names = stack.services.flatMap((one) =>
-    sidecars.has(one.fullName) || users.has(one) ? [] : one.name,
-  );
+  const waiting = waitingServices(stack);
+  const names = stack.services.flatMap((one) => (waiting.includes(one) ? [] : one.name));
   return stack.project && names.length > 0
     ? [composeUp(stack, ['--no-recreate', '--no-deps', ...names])]
     : [];
+}
+
+/** Starts the backup sidecars. It changes nothing for one that runs. */
+export function sidecarLines(stack: StackFacts): string[] {
+  const waiting = waitingServices(stack);
+  if (!stack.project)
+    return waiting.map(({ fullName }) =>
+      commandLine([
+        'docker',
+        'service',
+        'update',
+        '-d',
+        '--constraint-rm',
+        startConstraint(fullName),
+        fullName,
+      ]),
+    );
+  return waiting.length > 0 ? [composeUp(stack, ['--no-recreate', ...waiting.map(({ name }) => name)])] : [];
+}
+
+/** The backup sidecars, and the services that need the network of one. */
+function waitingServices(stack: StackFacts): ServiceFacts[] {
+  const sidecars = findSidecarsOfStacks([stack]);
+  const users = findNetworkUsers(stack, sidecars);
+  return stack.services.filter((one) => sidecars.has(one.fullName) || users.has(one));
 }
 
 const composeUp = (stack: StackFacts, words: readonly string[]): string =>
@@ -52,5 +80,5 @@ function inFolder(
   const path = relative(PROJECT, folder);
   const line = commandLine(words.map((word) => (isAbsolute(word) ? relative(folder, word) || '.' : word)));
   const pipe = input ? `${commandLine(['echo', JSON.stringify(input)])} | ` : '';
-  return `(${[...SET_VARIABLES, ...(path === '' ? [] : [commandLine(['cd', path])]), pipe + line].join(' && ')})`;
+  return `(${[...SET_VARIABLES, ...(path === '' ? [] : [`cd ${pathInShell(path)}`]), pipe + line].join(' && ')})`;
 }

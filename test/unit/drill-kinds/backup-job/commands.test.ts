@@ -1,10 +1,16 @@
 // The commands of a recovery, for the layouts that test/restore/more/plan.test.ts does not type on real machines.
+import { chmod } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { readJobDrill } from '../../../../src/drill-kinds/backup-job/read-job.ts';
 import { Commands } from '../../../../src/drill-kinds/backup-job/recovery/commands.ts';
+import { startLine } from '../../../../src/drill-kinds/backup-job/recovery/start-lines.ts';
+import type { StackFacts } from '../../../../src/project/compose/facts.ts';
+import { PROJECT } from '../../../../src/support/project.ts';
 import { createJobProject } from '../../../support/job-project.ts';
 
-const { write } = await createJobProject();
+const { home, write } = await createJobProject();
 
 const on = (constraint: string, volume: string) => ({
   image: 'python:3.13-slim',
@@ -60,4 +66,41 @@ test('a stack that is deployed before a restore holds back the services without 
       },
     },
   );
+});
+
+/** Types the line with programs that only print their arguments. @param fails a pattern of the shell for the calls that fail */
+async function type(line: string, fails = 'none'): Promise<string[]> {
+  for (const program of ['docker', 'systemctl', 'timeout']) {
+    const script = `#!/bin/sh\necho "${program} $*"\ncase "${program} $*" in ${fails}) exit 1;; esac\n`;
+    await chmod(await write(`bin/${program}`, script), 0o755);
+  }
+  const env = { PATH: `${join(home, 'bin')}:${process.env['PATH']}`, ADDRESS: 'here', DRILL: '' };
+  return (await execa('sh', ['-ec', line], { cwd: home, env, lines: true })).stdout;
+}
+
+test('after a lost quorum, Docker is restarted only if it does not lead, or refuses an overlay network', async () => {
+  const { line = '' } = new Commands(read, 'quorum-lost').forceCluster().command ?? {};
+  const changes = async (fails?: string): Promise<string[]> =>
+    (await type(line, fails)).flatMap((call) => /swarm init|restart|network rm/.exec(call)?.[0] ?? []);
+  expect(await changes()).toEqual(['swarm init', 'network rm']);
+  expect(await changes('timeout*')).toEqual(['swarm init', 'restart', 'swarm init', 'network rm']);
+  expect(await changes('*network?create*')).toEqual(['swarm init', 'restart']);
+});
+
+test('secrets whose names differ only in punctuation are created from different files', () => {
+  const missing = ['db-password', 'db_password', 'db_password_2'].map((name) => ({
+    kind: 'secret' as const,
+    name,
+  }));
+  const { line = '', variables = {} } = new Commands(read, 'stack-removed').deploy([], missing).command ?? {};
+  const used = [...line.matchAll(/secret create \S+ "\$(\w+)"/g)].map(([, name = '']) => variables[name]);
+  expect(used).toEqual(missing.map(({ name }) => `file with the value of the secret ${name}`));
+});
+
+test('a stack is deployed from a directory whose name starts with a dash', async () => {
+  await write('-deploy/stack.yml', '');
+  const stack = { ...(read.stacks[0] as StackFacts), files: [join(PROJECT, '-deploy/stack.yml')] };
+  expect(await type(startLine(stack))).toEqual([
+    'docker stack deploy --compose-file stack.yml --with-registry-auth shop',
+  ]);
 });

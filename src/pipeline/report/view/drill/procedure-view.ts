@@ -27,15 +27,22 @@ export function findProcedure({ steps }: Pick<Report, 'steps'>): Procedure | und
   if (!real[0]) return undefined;
   return {
     on: real[0].on,
-    steps: typed.map(({ name, command: { on, note, line } }, index) => ({
+    steps: typed.map(({ name, parts, command: { on, note, line } }, index) => ({
       number: index + 1,
       note:
-        note ?? `The drill's own code does this on ${on} of its lab (${name}). Adapt it to your machines.`,
+        (note ?? `The drill's own code does this on ${on} of its lab (${name}). Adapt it to your machines.`) +
+        (parts.some(restartsEngine) ? ` In the drill, this step needed \`${RESTART}\`.` : ''),
       line,
     })),
     variables: Object.assign({}, ...real.map(({ variables }) => variables)) as Procedure['variables'],
   };
 }
+
+const RESTART = 'systemctl restart docker';
+
+/** Only some runs need it, and the commands that released reports have for a lost quorum lack it. */
+const restartsEngine = ({ command, parts }: Step): boolean =>
+  command?.line === RESTART || parts.some(restartsEngine);
 
 /** The command of a step stands for all its parts. */
 const outermost = (step: Step): (Step & { readonly command: NonNullable<Step['command']> })[] =>
