@@ -1,16 +1,13 @@
 // What people need before they start a recovery. It names keys and secrets, and never has their values.
-import { readFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import type { MachineNeeds } from '../../drill/conditions.ts';
 import { describeNode, isPinned } from '../../drill-kinds/backup-job/recovery/node-names.ts';
 import { listExternalValues } from '../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
-import { isWithin } from '../../project/mounts/project.ts';
 import { count } from '../../support/count.ts';
-import { PROJECT } from '../../support/project.ts';
-import type { Project } from './project.ts';
-import { NEEDED_NODE } from '../../support/node-version.mjs';
+import { type Project, shownPath } from './project.ts';
+import type { BackupStore } from './stores.ts';
 
 export interface Need {
   readonly term: string;
@@ -18,13 +15,18 @@ export interface Need {
 }
 
 const list = (items: readonly string[]): string => [...new Set(items)].join(', ');
-const shownPath = (path: string): string => (isWithin(path, PROJECT) ? relative(PROJECT, path) : path);
 
-/** @param last the last report of the stored backup */
-export async function listNeeds({ failures, stored }: Project, last: Report | undefined): Promise<Need[]> {
+/** What the drill of the stored backup knows. */
+interface OfStored {
+  readonly stores: readonly BackupStore[];
+  readonly machine: MachineNeeds | undefined;
+  /** Its last report. */
+  readonly last: Report | undefined;
+}
+
+export function listNeeds({ failures, stored }: Project, { stores, machine, last }: OfStored): Need[] {
   const ofJob = failures[0].job.read;
   const stacks = stored?.read.knownStacks ?? ofJob.stacks;
-  const machine = await stored?.drill.plan.ofMachine?.();
   const written = [stored?.read, ...failures.map(({ job }) => job.read)].flatMap(
     (one) => one?.drill.plan ?? [],
   );
@@ -33,9 +35,7 @@ export async function listNeeds({ failures, stored }: Project, last: Report | un
   const forecast = last?.stored?.restoreForecast?.requirements ?? [];
   const needs = {
     Contacts: lines('contacts'),
-    Backup:
-      list((last?.stored?.sources ?? []).map(({ repository }) => repository)) ||
-      (stored ? `See \`from\` in ${shownPath(stored.drill.file)}.` : ''),
+    Backup: list(stores.map(({ title }) => title)),
     'Files that git lacks': list((machine?.files ?? []).map(shownPath)),
     Variables: list(machine?.variables ?? []),
     Secrets: list(listExternalValues(stacks).map(({ kind, name }) => `${kind} ${name}`)),
@@ -46,7 +46,6 @@ export async function listNeeds({ failures, stored }: Project, last: Report | un
       .filter(({ subject }) => subject !== 'engine' && !subject.startsWith('variable '))
       .map(({ subject, detail }) => `${subject}: ${detail}`)
       .join('; '),
-    'swarm-drill': await describeInstallation(machine?.packages ?? []),
   };
   return Object.entries(needs).flatMap(([term, text]) => (text === '' ? [] : { term, text }));
 }
@@ -62,12 +61,4 @@ function describeMachines(read: ReadDrill): string {
   const reach =
     read.nodes.nodes.length > 1 ? ' The manager on which you type needs ssh access to the others.' : '';
   return `${nodes}, with Docker and the disks that the services mount.${pins}${reach}`;
-}
-
-async function describeInstallation(packages: readonly string[]): Promise<string> {
-  const manifest = await readFile(join(PROJECT, 'package.json'), 'utf8').catch(() => '');
-  const install = manifest.includes('"swarm-drill"')
-    ? '`npm ci --allow-git=root`'
-    : '`npm install --save-dev --allow-git=root <git URL of swarm-drill>`';
-  return `Install ${list([NEEDED_NODE, 'git', ...packages])}. Clone this project, add the files that git lacks, and run ${install} in it.`;
 }

@@ -10,23 +10,30 @@ import { loadRules } from '../../records/nights/overview/status/rules.ts';
 import { usage } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { PROJECT } from '../../support/project.ts';
+import { listStores } from './stores.ts';
+import { type Extraction, extractionOf } from './extraction.ts';
 import { listNeeds, type Need } from './needs.ts';
 import { findProject, type Project, type StoredDrill } from './project.ts';
 import { HISTORY_DAYS } from './real-backup.ts';
 import { readReportsSince, readResults, type Result, standingOf } from './results.ts';
-import { listSections, type Section } from './sections.ts';
+import { type Failures, listFailures } from './sections.ts';
+import { listSetUp } from './set-up.ts';
+import type { Instruction } from './steps.ts';
 import { bandwidthOf } from './transfer.ts';
 
-export interface RecoveryPlan {
+export interface RecoveryPlan extends Failures {
   readonly name: string;
   /** UTC. */
   readonly madeAt: string;
   /** What would keep every restore from working. */
   readonly alerts: readonly string[];
-  readonly sections: readonly Section[];
   readonly needs: readonly Need[];
   /** Lines for a shell. */
   readonly variables: string;
+  /** From a machine with Docker to one that can restore. */
+  readonly setUp: readonly Instruction[];
+  /** How to read each backup source without swarm-drill. */
+  readonly extractions: readonly Extraction[];
 }
 
 interface PlanOptions {
@@ -54,12 +61,14 @@ export async function buildPlan(drills: readonly Drill[], options: PlanOptions):
   const ofStored = stored && results.get(stored.drill.name);
   const since = Date.parse(now) - HISTORY_DAYS * 86_400_000;
   const recent = stored ? await readReportsSince(history, stored.drill.name, since) : [];
-  const sections = listSections(project, results, {
+  const { sections, untested } = listFailures(project, results, {
     proven: ofStored?.proven,
     recent: recent.length > 0 ? recent : [ofStored?.last ?? []].flat(),
     bandwidth: bandwidthOf([...failures.map(({ job }) => job.read), ...(stored ? [stored.read] : [])]),
   });
   const variables = sections.flatMap(({ procedure }) => Object.entries(procedure?.variables ?? {}));
+  const stores = stored ? listStores(stored.read) : [];
+  const machine = await stored?.drill.plan.ofMachine?.();
   return {
     name: project.name,
     madeAt: now,
@@ -70,7 +79,10 @@ export async function buildPlan(drills: readonly Drill[], options: PlanOptions):
       ),
     ],
     sections,
-    needs: await listNeeds(project, ofStored?.last),
+    untested,
+    needs: listNeeds(project, { stores, machine, last: ofStored?.last }),
+    setUp: await listSetUp(project, stores, machine),
+    extractions: await Promise.all(stores.map(extractionOf)),
     variables: formatVariables(
       Object.fromEntries(variables),
       stored && { [DRILL_VARIABLE]: commandLine([stored.drill.name]) },

@@ -1,9 +1,12 @@
 // Finds the drills that the recovery plan of one project is built from.
+import { relative } from 'node:path';
 import { type DeclaredJob, jobOf } from '../../drill-kinds/backup-job/job-drill.ts';
 import { readOf } from '../../drill-kinds/stored-backup/stored-drill.ts';
 import type { Drill } from '../../drill/plan.ts';
 import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
+import { isWithin } from '../../project/mounts/project.ts';
 import { hintOf, reasonOf, usage } from '../../support/errors.ts';
+import { PROJECT } from '../../support/project.ts';
 
 export interface FailureDrill extends DeclaredJob {
   readonly drill: Drill;
@@ -54,6 +57,8 @@ export function findProject(drills: readonly Drill[], wanted: string | undefined
     ),
   };
 }
+
+export const shownPath = (path: string): string => (isWithin(path, PROJECT) ? relative(PROJECT, path) : path);
 
 const namesOf = ({ knownStacks }: ReadDrill): string[] => knownStacks.map(({ name }) => name).sort();
 const isRead = (read: ReadDrill | Error | undefined): read is ReadDrill =>

@@ -51,11 +51,10 @@ export interface Standing {
   readonly reason: string;
 }
 
-export const untested = (reason: string): Standing => ({ tone: 'open', word: 'Untested', reason });
-
 export function standingOf({ drill, state, overdue, reason, requiredSeconds }: DrillStatus): Standing {
   const said = `The last run of ${drill} says: ${splitReason(reason).first.replace(/\.$/, '')}.`;
-  if (state === 'never ran') return untested(`The drill ${drill} has never run.`);
+  if (state === 'never ran')
+    return { tone: 'open', word: 'Untested', reason: `The drill ${drill} has never run.` };
   if (state === 'not-recovered') return { tone: 'bad', word: 'Not recovered', reason: said };
   if (state !== 'recovered') return { tone: 'open', word: 'Inconclusive', reason: said };
   return overdue

@@ -5,20 +5,14 @@ import { isPartialLoss } from '../../pipeline/report/job-failure.ts';
 import type { Report } from '../../pipeline/report/schema.ts';
 import { targetOf } from '../../pipeline/report/view/drill/data-view.ts';
 import { findProcedure, type Procedure } from '../../pipeline/report/view/drill/procedure-view.ts';
-import {
-  capitalize,
-  formatObjective,
-  formatTime,
-  NOT_MEASURED,
-  pluralize,
-} from '../../pipeline/report/view/format.ts';
+import { formatObjective, formatTime, NOT_MEASURED, pluralize } from '../../pipeline/report/view/format.ts';
 import { FAILURE_NAMES } from '../../project/drill-file/failure-fields.ts';
-import { namedIn } from '../../pipeline/restore/swarm/file.ts';
 import { formatAge } from '../../support/clock.ts';
 import { formatSize } from '../../support/size.ts';
 import type { FailureDrill, Project } from './project.ts';
 import { type IsAffected, isSameTarget, longestGap, restoreSeconds } from './real-backup.ts';
-import { type Result, type Standing, standingOf, untested } from './results.ts';
+import { type Result, type Standing, standingOf } from './results.ts';
+import { completeProcedure } from './steps.ts';
 import { type Symptom, symptomOf } from './symptoms.ts';
 import { bytesToSend } from './transfer.ts';
 
@@ -44,47 +38,51 @@ export interface RealBackup {
   readonly bandwidth: number;
 }
 
-export function listSections(
+export interface Failures {
+  /** Those whose drill has run. */
+  readonly sections: readonly Section[];
+  /** The titles of the others, with the reason if the drill file skips one. */
+  readonly untested: readonly string[];
+}
+
+interface Candidate {
+  readonly name: string;
+  readonly title: string;
+  /** Set if one has run. */
+  readonly drill?: FailureDrill | undefined;
+}
+
+export function listFailures(
   project: Project,
   results: ReadonlyMap<string, Result>,
   real: RealBackup,
-): Section[] {
+): Failures {
   const resultOf = ({ drill }: FailureDrill): Result => results.get(drill.name) as Result;
   const alike = Map.groupBy(project.failures, ({ failure, job }) => symptomOf(failure, job.read).title);
-  const tested = [...alike.values()].flatMap((drills) => {
+  const chosen = [...alike].map(([title, drills]): Candidate => {
     // Several files may drill the same failure. A green one must not hide one that is not.
     const ran = drills.filter((one) => resultOf(one).status.state !== 'never ran');
-    const one = ran.find((each) => resultOf(each).status.state !== 'recovered') ?? ran[0] ?? drills[0];
-    return one ? { name: one.failure.name, section: toSection(one, resultOf(one), project, real) } : [];
+    const drill = ran.find((each) => resultOf(each).status.state !== 'recovered') ?? ran[0];
+    return { title, drill, name: drills[0]?.failure.name ?? '' };
   });
-  const rank = ({ name }: { readonly name: string }): number => [...FAILURE_NAMES, name].indexOf(name);
-  return [...tested, ...listUntested(project)]
-    .sort((a, b) => rank(a) - rank(b))
-    .map(({ section }) => section);
+  const rank = ({ name }: Candidate): number => [...FAILURE_NAMES, name].indexOf(name);
+  const all = [...chosen, ...listUndrilled(project)].sort((a, b) => rank(a) - rank(b));
+  return {
+    sections: all.flatMap(({ drill }) => (drill ? toSection(drill, resultOf(drill), project, real) : [])),
+    untested: all.flatMap(({ drill, title }) => (drill ? [] : title)),
+  };
 }
 
 /** Returns the failures that apply to the application, and that no drill has. */
-function listUntested({ failures }: Project): { name: string; section: Section }[] {
+function listUndrilled({ failures }: Project): Candidate[] {
   const [{ job }] = failures;
   return FAILURE_NAMES.filter((name) => !failures.some(({ failure }) => failure.name === name)).flatMap(
     (name) => {
       const cases = CASES[name](job);
       const skipped = failures.flatMap((one) => one.skipped).find((one) => one.name === name);
-      const reason = skipped
-        ? `${capitalize(skipped.reason)}.`
-        : `Add \`${name}\` or \`all\` to \`disaster\` in the drill file.`;
       return (hasCases(cases) ? cases : []).map((one) => ({
         name,
-        section: {
-          ...symptomOf({ ...one, name }, job.read),
-          standing: untested(reason),
-          proven: 'never',
-          time: NOT_MEASURED,
-          timeBasis: '',
-          loss: NOT_MEASURED,
-          warnings: [],
-          procedure: undefined,
-        },
+        title: symptomOf({ ...one, name }, job.read).title + (skipped ? ` (${skipped.reason})` : ''),
       }));
     },
   );
@@ -93,7 +91,7 @@ function listUntested({ failures }: Project): { name: string; section: Section }
 function toSection(
   drill: FailureDrill,
   { status, proven, last }: Result,
-  { stored }: Project,
+  project: Project,
   real: RealBackup,
 ): Section {
   const symptom = symptomOf(drill.failure, drill.job.read);
@@ -107,11 +105,8 @@ function toSection(
       : undefined;
   const known = real.recent[0]?.stored?.intervals?.map(({ target }) => target);
   const unknown = restored.filter((one) => known?.some((target) => isSameTarget(one, target)) === false);
-  const hasState = isWhole && stored !== undefined && namedIn(stored.read.drill) !== undefined;
   const warnings = [
-    !found &&
-      status.state !== 'never ran' &&
-      `No report has its commands. Run \`npx swarm-drill run ${status.drill}\`.`,
+    !found && `No report has its commands. Run \`npx swarm-drill run ${status.drill}\`.`,
     found && !proven && 'These commands come from a drill that did not recover, and may be incomplete.',
     drill.failure.isOwnRecovery &&
       'The recovery is code in the drill file, which may do more than these steps.',
@@ -126,7 +121,9 @@ function toSection(
     ...describeTime(proven, isAffected && timeRealData(real, drill, isAffected)),
     loss: isAffected ? (symptom.loss ?? describeGap(real, isAffected)) : describeLostWrites(proven),
     warnings: warnings.filter((one) => typeof one === 'string'),
-    procedure: found && hasState ? fromSwarmState(found) : found,
+    procedure:
+      found &&
+      completeProcedure(found, project, { isWhole, restores: isWhole || report.artifacts.length > 0 }),
   };
 }
 
@@ -179,11 +176,4 @@ function describeLostWrites(report: Report | undefined): string {
   return lostWrites === 0
     ? 'none'
     : `${pluralize(lostWrites, 'write')} of the last ${formatTime(rpaSeconds)}`;
-}
-
-/** A restore of the swarm's state refuses a new swarm, so the step that starts one is left out. */
-function fromSwarmState({ steps: [, restore, ...others], ...procedure }: Procedure): Procedure {
-  const note = `Do not start a new swarm: this restores the old one first, and needs root. It may print commands that replace the other nodes: run them, and then run it again. ${restore?.note ?? ''}`;
-  const steps = restore ? [{ ...restore, note }, ...others] : [];
-  return { ...procedure, steps: steps.map((one, index) => ({ ...one, number: index + 1 })) };
 }

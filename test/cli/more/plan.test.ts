@@ -1,7 +1,7 @@
 // `export --format plan` on the example, from a ledger and its reports. test/restore/more/plan.test.ts types a plan on real machines.
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import markdownIt from 'markdown-it';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -12,8 +12,10 @@ import { buildReport } from '../../../src/pipeline/report/build.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { toDrillResults } from '../../../src/records/evidence/format/drill-results.ts';
 import { daysAfter, directoryOf, ledgerText, night, writeBelow } from '../../support/history/ledger.ts';
+import { needs } from '../../support/needs.ts';
 import { MAIN, ROOT } from '../../support/program.ts';
 import { jobSample } from '../../support/report/job.ts';
+import { codeByHeading } from '../../support/report/plan.ts';
 import { START, storedSample } from '../../support/report/stored.ts';
 
 const PASSWORD = 'lily-of-the-store-7';
@@ -116,7 +118,7 @@ async function project({
     expect(await run('--at', at, '--output', 'plan.md')).toMatchObject({ exitCode: 0, stderr: '' });
     return readFile(join(cwd, 'plan.md'), 'utf8');
   };
-  return { run, plan };
+  return { cwd, run, plan };
 }
 
 /** Returns the recovery time, the data loss and the last proof. */
@@ -218,7 +220,7 @@ test('a single backup gives no gap, only a lower bound', async () => {
   expect(row(plan, 'All nodes are lost')[1]).toBe('everything since the last backup: 2 h or more');
 });
 
-test('a failure that is red, overdue, skipped or never run says so at its head', async () => {
+test('a failure that is red or overdue says so at its head, and those that are untested share one line', async () => {
   const red = ofJob('example.power-cut', [], { verdict: 'not-recovered', reason: 'two commits are lost' });
   const { plan } = await project({
     files: { 'evidence.yml': 'frequency: [{ drill: example, every: 26h }]\n' },
@@ -232,14 +234,104 @@ test('a failure that is red, overdue, skipped or never run says so at its head',
     '**Not recovered.** The last run of example.power-cut says: two commits are lost.',
   );
   expect(row(today, 'Power cut')[2]).toBe('2026-12-19 **Not recovered**');
-  expect(section(today, 'The data of uploads is gone')).toContain(
-    '**Untested.** The drill example.volume-removed.uploads has never run.',
-  );
-  expect(section(today, 'Damage is noticed late')).toContain(
-    '**Untested.** The drill file skips it: the NAS keeps snapshots.',
-  );
-  expect(section(today, 'The stack was removed')).toContain('**Untested.** Add `stack-removed`');
+  const untested = today.split('\n').filter((line) => line.includes('Untested'));
+  expect(untested).toEqual([
+    expect.stringContaining(
+      'The data of uploads is gone; The stack was removed; Data is lost, and the last backups have failed; Damage is noticed late (the drill file skips it: the NAS keeps snapshots).',
+    ),
+  ]);
+  expect(section(today, 'The stack was removed')).toBe('');
   expect(section(await plan(daysAfter(START, 60)), 'All nodes are lost')).toContain('**Overdue.**');
+});
+
+test('only the steps of a failure that restores end with resuming the backups', async () => {
+  const plan = await (await project({ runs: { [START]: JOBS } })).plan();
+  for (const title of ['All nodes are lost', 'The data of db is gone'])
+    expect(section(plan, title).trim()).toMatch(
+      /2\. .*resume the backups.*\s+docker .*--constraint-rm .* shop_backup$/,
+    );
+  expect(section(plan, 'Power cut')).not.toContain('resume');
+});
+
+test("a released report's `eval` stays only if production has variables", async () => {
+  const line =
+    '(values=$([ -z "$DRILL" ] || npx swarm-drill restore "$DRILL" --print-env) && eval "$values" && cd example && docker stack deploy)';
+  const [step] = JOBS[0]?.steps as [Report['steps'][0]];
+  const runs = {
+    [START]: [ofJob('example', ['db'], { steps: [{ ...step, command: { ...command, line } }] })],
+  };
+  const without = await (await project({ runs, files: WITH_STORED })).plan();
+  expect(without).toContain(' (cd example && docker stack deploy)\n');
+  expect(without).not.toContain('eval');
+  const files = {
+    ...WITH_STORED,
+    'drills/shop.drill.yml': stringify({ ...STORED, env: { TOKEN: PASSWORD } }),
+  };
+  const plan = await (await project({ runs, files })).plan();
+  expect(plan).toMatch(/\(values=\$\(npx .* --print-env\) &&\n +eval "\$values" &&\n +cd example/);
+  expect(plan).not.toContain(PASSWORD);
+});
+
+test('says so if the drill had to restart Docker inside of a step', async () => {
+  const [step] = JOBS[0]?.steps as [Report['steps'][0]];
+  const restart = { ...step, command: { on: 'manager-1', line: 'systemctl restart docker' } };
+  const runs = { [START]: [ofJob('example', [], { steps: [{ ...step, parts: [restart] }] })] };
+  const plan = await (await project({ runs })).plan();
+  expect(plan).toContain('1. Restore. In the drill, this step needed `systemctl restart docker`.');
+});
+
+describe('the set-up of a machine', needs('git'), () => {
+  const git = async (cwd: string, ...words: string[]): Promise<string> =>
+    (await execa('git', ['-c', 'user.name=Ann', '-c', 'user.email=ann@example.org', ...words], { cwd }))
+      .stdout;
+
+  async function committed(files: Setting['files'] = {}) {
+    const manifest = {
+      'package.json': '{ "devDependencies": { "swarm-drill": "*" } }',
+      'package-lock.json': '{}',
+    };
+    const made = await project({
+      runs: { [START]: JOBS },
+      files: { ...WITH_STORED, ...manifest, '.gitignore': 'backup.env\nreports\n', ...files },
+    });
+    await git(made.cwd, 'init');
+    await git(made.cwd, 'add', '.');
+    await git(made.cwd, 'commit', '--message', 'Add the shop');
+    return { ...made, commit: await git(made.cwd, 'rev-parse', 'HEAD') };
+  }
+
+  test('clones the commit into a directory of the same name, and says where the backup belongs', async () => {
+    const from = { ...STORED.from, restic: '../../restic' };
+    const { cwd, plan, commit } = await committed({
+      'drills/shop.drill.yml': stringify({ ...STORED, from }),
+    });
+    const machine = await mkdtemp(join(tmpdir(), 'swarm-drill-machine-'));
+    onTestFinished(() => rm(machine, { recursive: true }));
+    await git(machine, 'init', '--bare', 'remote.git');
+    await git(cwd, 'remote', 'add', 'origin', join(machine, 'remote.git'));
+    await git(cwd, 'push', 'origin', 'HEAD:refs/heads/production');
+    const text = await plan();
+    const [packages, clone, install] = codeByHeading(text).get('Set up the machine') ?? [];
+    expect(packages).toContain('apt-get install -y git restic');
+    const { stdout } = await execa('sh', ['-ec', `${clone}pwd; git rev-parse HEAD`], { cwd: machine });
+    expect(stdout.split('\n')).toEqual([expect.stringContaining(`/${basename(cwd)}`), commit]);
+    expect(install).toBe('npm ci --allow-git=root\n');
+    expect(text).toContain("it is at `../restic`, relative to the project's directory");
+    expect(text).not.toMatch(/not pushed|uncommitted/);
+    expect(text).not.toContain(cwd);
+  });
+
+  test('has no credentials of an address, and says what a clone would lack', async () => {
+    const from = { restic: `rest:https://ann:${PASSWORD}@backup.example.org/shop` };
+    const { cwd, plan } = await committed();
+    await writeFile(join(cwd, 'drills/shop.drill.yml'), stringify({ ...STORED, from }));
+    await git(cwd, 'remote', 'add', 'origin', `https://${PASSWORD}:${PASSWORD}@git.example.org/shop.git`);
+    const text = await plan();
+    expect(text).toContain('git clone -- https://git.example.org/shop.git ');
+    expect(text).toMatch(/not pushed.*uncommitted changes/);
+    expect(text).toContain('Set `READ_FROM` to the address in drills/shop.drill.yml');
+    expect(text).not.toContain(PASSWORD);
+  });
 });
 
 test('a failure that two files drill has one section, which is red if either is', async () => {

@@ -71,9 +71,10 @@ test('brings back the machine, a volume and the project', needs('root', 'restic'
     return root.ok("docker ps --format '{{.Names}}' | sort | xargs");
   };
 
-  expect(await follow('The machine is lost')).toBe('shop-db-1 shop-web-1');
+  const all = 'shop-backup-1 shop-db-1 shop-web-1';
+  expect(await follow('The machine is lost')).toBe(all);
   await root.ok(`${COMPOSE} down; docker volume rm shop_db`);
-  expect(await follow('The data of db is gone'), 'the sidecar still waits').toBe('shop-db-1 shop-web-1');
+  expect(await follow('The data of db is gone'), 'the last step starts the sidecar').toBe(all);
   await root.ok(`${COMPOSE} down`);
-  expect(await follow('The project was removed')).toBe('shop-backup-1 shop-db-1 shop-web-1');
+  expect(await follow('The project was removed')).toBe(all);
 });

@@ -31,6 +31,9 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
     expect(await root.ok('sort -u /mnt/seen/web'), 'files that `web` found at its starts').toBe(
       `${PICTURES}`,
     );
+    const constraints =
+      "docker service inspect -f '{{.Spec.TaskTemplate.Placement.Constraints}}' shop_backup";
+    expect(await machine('m1').root.ok(constraints), 'the backups are resumed').not.toContain('drill.start');
     const listed = "docker node ls --format '{{.Hostname}} {{.Status}}' | sort | xargs";
     expect(await machine('m1').root.ok(listed)).toBe(nodes.replaceAll(/\w+/g, '$& Ready'));
   }

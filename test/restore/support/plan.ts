@@ -2,14 +2,14 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import markdownIt from 'markdown-it';
 import { MAIN } from '../../support/program.ts';
+import { codeByHeading } from '../../support/report/plan.ts';
 import type { Hoster, NewMachine } from './machines.ts';
 
 export const JOB = `set -e; now=$(date +%F-%H%M%S)
 pg_dump -h db -U shop -f /out/new shop; tar -C /media -cf /out/uploads-$now.tar .; mv /out/new /out/shop-$now.sql`;
 
-/** As "Before you start" says. Images are loaded, since there is no registry. */
+/** In place of "Set up the machine", which needs a network. Images are loaded from files. */
 export const SET_UP = `docker load --input /mnt/shop.tar; docker load --input /mnt/tools.tar
 cp -r /mnt/shop /srv/shop; ln -s /mnt/restic /mnt/shop.tar /srv/`;
 
@@ -21,18 +21,6 @@ export async function drillAndPlan({ shared }: Hoster, ...options: string[]): Pr
   const plan = await readFile(output, 'utf8');
   if (process.env['SHOW']) console.error(plan);
   return plan;
-}
-
-/** Returns the blocks of code below each heading. */
-function codeByHeading(markdown: string): Map<string, string[]> {
-  const tokens = markdownIt().parse(markdown, {});
-  const sections = new Map<string, string[]>();
-  let blocks: string[] = [];
-  for (const [index, { type, content }] of tokens.entries())
-    if (type === 'heading_open')
-      sections.set(tokens[index + 1]?.content.replace(/^\d+\. /, '') ?? '', (blocks = []));
-    else if (type === 'code_block') blocks.push(content);
-  return sections;
 }
 
 /** Types the block of variables, these values, and then every command of the section. It confirms what a restore asks. */

@@ -1,4 +1,5 @@
-// A sample recovery plan, with a failure of each standing.
+// A sample recovery plan, with a failure of each standing, and a reader of a plan's commands.
+import markdownIt from 'markdown-it';
 import type { RecoveryPlan } from '../../../src/operations/plan/plan.ts';
 import type { Section } from '../../../src/operations/plan/sections.ts';
 
@@ -34,6 +35,35 @@ export const PLAN: RecoveryPlan = {
     }),
     section('Power cut', { tone: 'open', word: 'Overdue', reason: 'It should recover every 26 h.' }),
   ],
-  needs: [{ term: 'Backup', text: 'restic repository /mnt/restic' }],
+  untested: [
+    'One manager is lost',
+    'Damage is noticed late (the drill file skips it: the NAS keeps snapshots)',
+  ],
+  setUp: [
+    {
+      note: 'Clone the project to its permanent location.',
+      line: 'git clone -- https://git.example.org/team/shop.git shop && cd shop &&\ngit checkout --detach 4f3de74c0b1a4f3de74c0b1a4f3de74c0b1a4f3d',
+    },
+    { note: 'Mount or copy the backup so that it is at `/mnt/restic`.', line: '' },
+  ],
+  extractions: [
+    {
+      title: 'restic repository at /mnt/restic',
+      steps: [{ note: 'List the snapshots.', line: 'restic --no-lock -r "${READ_FROM:?}" snapshots' }],
+    },
+  ],
+  needs: [{ term: 'Backup', text: 'restic repository at /mnt/restic' }],
   variables: 'DRILL=shop  # the drill of your stored backup',
 };
+
+/** Returns the blocks of code below each heading. */
+export function codeByHeading(markdown: string): Map<string, string[]> {
+  const tokens = markdownIt().parse(markdown, {});
+  const sections = new Map<string, string[]>();
+  let blocks: string[] = [];
+  for (const [index, { type, content }] of tokens.entries())
+    if (type === 'heading_open')
+      sections.set(tokens[index + 1]?.content.replace(/^\d+\. /, '') ?? '', (blocks = []));
+    else if (type === 'code_block') blocks.push(content);
+  return sections;
+}
