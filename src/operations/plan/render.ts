@@ -18,9 +18,9 @@ const viewOf = ({ alerts, sections, untested, setUp, extractions, madeAt, ...pla
   legend: `Times count from the first command, in a lab on one machine that has all images. Add the time to notice the failure and to get machines. Fixtures are test data. After a restore, the data loss is the longest gap between two backups that the drills of ${HISTORY_DAYS} days saw.`,
   shell: 'Type all commands in one shell. First set those variables that your section uses:',
   hasSections: sections.length > 0,
-  untested:
-    untested.length > 0 &&
-    `${untested.join('; ')}. To get their steps, set \`disaster: all\` in the drill of the backup job, and run it.`,
+  untested: untested.length > 0 && {
+    text: `${untested.join('; ')}. To get their steps, set \`disaster: all\` in the drill of the backup job, and run it.`,
+  },
   setUp: {
     text: "Do this as root on the machine on which you type. If that can already run the drills, just go to the project's directory.",
     steps: numbered(setUp),

@@ -360,6 +360,7 @@ test('the text of the drill file stays text, and the page needs no network', asy
   expect(rendered).toContain('<strong>Keys are kept:</strong> in the safe');
   const { stdout: page } = await run();
   expect(page).toContain('&lt;img');
+  expect(page).toContain('<b>Untested:</b> The data of db is gone; ');
   expect(page).toContain('Switch the machines on, and wait.');
   expect(page).not.toMatch(/<img|<link(?![^>]*data:)|<script[^>]* src=|@import/);
 });
