@@ -104,3 +104,12 @@ test('a stack is deployed from a directory whose name starts with a dash', async
     'docker stack deploy --compose-file stack.yml --with-registry-auth shop',
   ]);
 });
+
+test('data is moved off a share only if Docker knows the volume, and after its users are held', async () => {
+  const { line = '' } =
+    new Commands(read, 'volume-removed').vacate(['shop_files'], ['shop_web']).command ?? {};
+  expect((await type(`ASIDE=/aside\n${line}`)).join('\n')).toMatch(
+    /--constraint-add .* shop_web\ndocker stop .*\ndocker run .*shop_files:\/share --volume \/aside:\/aside/,
+  );
+  expect((await type(`ASIDE=/aside\n${line}\ntrue`, '*inspect*')).join('\n')).not.toContain('docker run');
+});
