@@ -144,9 +144,10 @@ export class Commands {
 
   /** @param isEarlier whether the newest backup is bad */
   restoreAll(isEarlier: boolean): StepOptions {
-    return this.#typed(`Restore everything. ${AFTER_RESTORE}`, [
-      this.#restoreLine(isEarlier ? ['--at "${LAST_GOOD:?}"'] : []),
-    ]);
+    return this.#typed(
+      `Restore everything. ${AFTER_RESTORE} To practise while production runs, use \`--trial\` in place of \`--replace-production\`.`,
+      [this.#restoreLine(isEarlier ? ['--at "${LAST_GOOD:?}"'] : [])],
+    );
   }
 
   follow({ file, fields }: PlannedRunbook): StepOptions {
