@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { findRepository } from '../../project/mounts/clone.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { runGit, tryGit } from '../../support/program/git.ts';
-import { withoutCredentials } from './stores.ts';
+import { withoutCredentials } from '../../support/redaction/passwords.ts';
 
 export interface Checkout {
   /** The repository's top directory. */

@@ -3,8 +3,9 @@ import { posix } from 'node:path';
 import { namesFiles } from '../../sources/archives/archives.ts';
 import { findRemote } from '../../sources/rclone.ts';
 import { commandLine } from '../../support/program/shell.ts';
+import { withoutCredentials } from '../../support/redaction/passwords.ts';
 import { type Instruction, instruction } from './steps.ts';
-import { absoluteInShell, type BackupStore, portablePath, withoutCredentials } from './stores.ts';
+import { absoluteInShell, type BackupStore, portablePath } from './stores.ts';
 import { readToolVariables, type ToolVariables } from './tool-variables.ts';
 
 export interface Extraction {

@@ -43,9 +43,6 @@ export function listStores({ drill, file, base }: Pick<ReadDrill, 'drill' | 'fil
   });
 }
 
-/** The first pass removes a password. The second removes the account of a web address, which may be a token. */
-export const withoutCredentials = (address: string): string => redactPasswords(redactPasswords(address));
-
 /** The settings of an rclone remote follow a comma, and may be keys. */
 const hasCredentials = (address: string): boolean =>
   redactPasswords(address) !== address || /^rclone:.*,/s.test(address);

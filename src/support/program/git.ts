@@ -5,7 +5,7 @@ import { formatSeconds, minutes, type Seconds } from '../clock.ts';
 import { createPrivateFolder } from '../private-folder.ts';
 import { runProgram } from './command.ts';
 import { DrillError, finding, reasonOf } from '../errors.ts';
-import { redactPasswords } from '../redaction/passwords.ts';
+import { withoutCredentials } from '../redaction/passwords.ts';
 import { reasonIn } from './command-reason.ts';
 import { currentSignal } from '../trace.ts';
 import { scaled } from '../timeout-scale.ts';
@@ -58,12 +58,12 @@ export async function runGit(
       ? new DrillError(`timed out after ${formatSeconds(scaled(limit))}`, { code: 'command-failed' })
       : cause;
     if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
-    const output = redactPasswords(error.output ?? '');
+    const output = withoutCredentials(error.output ?? '');
     const subcommand = args.find((word, at) => !word.startsWith('-') && args[at - 1] !== '-c') ?? '';
-    const reason = reasonIn('git', output) ?? redactPasswords(reasonOf(error));
+    const reason = reasonIn('git', output) ?? withoutCredentials(reasonOf(error));
     throw finding(`git ${subcommand}: ${reason}`, {
       code,
-      command: redactPasswords(['git', ...args].join(' ')),
+      command: withoutCredentials(['git', ...args].join(' ')),
       output,
       hint: error.hint,
     });

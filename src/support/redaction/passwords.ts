@@ -8,6 +8,9 @@ export const redactPasswords = (text: string): string =>
     .replaceAll(/(:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@')
     .replaceAll(/(https?:\/\/[^\s?]*)\?[^\s'"]*/g, '$1');
 
+/** The first pass removes a password. The second removes the account of a web address, which may be a token. */
+export const withoutCredentials = (text: string): string => redactPasswords(redactPasswords(text));
+
 /** Whether the value of a variable or field of that name is a secret, and not the path of one. */
 export const isSecret = (name: PropertyKey): boolean =>
   /PASS|SECRET|TOKEN|KEY/i.test(String(name)) && !/_FILE$/i.test(String(name));

@@ -4,7 +4,7 @@ import { join, posix, resolve } from 'node:path';
 import { finding } from '../../../../../support/errors.ts';
 import { commandLine } from '../../../../../support/program/shell.ts';
 import { knowNames } from '../../../../../support/redaction/names.ts';
-import { redactPasswords } from '../../../../../support/redaction/passwords.ts';
+import { withoutCredentials } from '../../../../../support/redaction/passwords.ts';
 import { runGit, TRANSFER_LIMIT, tryGit, type GitEnvironment } from '../../../../../support/program/git.ts';
 
 export interface StackFilesInGit {
@@ -107,7 +107,7 @@ export async function requirePushed(
   await requireBranchAt(remoteName, head, environment);
   const address = await runGit(head.top, ['remote', 'get-url', remoteName], { code: 'no-remote' });
   const path = resolve(head.top, address);
-  return existsSync(path) ? path : redactPasswords(address);
+  return existsSync(path) ? path : withoutCredentials(address);
 }
 
 /**
