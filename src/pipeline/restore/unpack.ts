@@ -47,12 +47,16 @@ mkdir "$volume/${FOLDER}"
 cd "$volume/${FOLDER}"
 chmod -f g-s . || true`;
 
-/** Some tools have no entry for the directory itself. */
+/**
+ * Some tools have no entry for the directory itself. tar stops at the end of the archive, but only the end of the input shows that the tool
+ * has succeeded, and gets the restore recorded with its warnings.
+ */
 const UNPACK = `
 volume=$1 root=$2 owner=$3 mode=$4 time=$5
 shift 5
 ${ENTER}
 tar --extract --file=- ${KEEP} -- "$@"
+cat >/dev/null
 set -- "$volume" "$root"
 ${REFUSE_LINKS}
 if [ "$mode" ]; then chown "$owner" "./$root"; chmod "$mode" "./$root"; touch --date="$time" "./$root"; fi`;
