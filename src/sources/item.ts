@@ -56,10 +56,8 @@ export async function itemOf(
   const damaged = file.damage === undefined ? [] : [file];
   const links = new Set<string>();
   let { bytes } = file;
-  let hasOthers = false;
   for (const one of below) {
     bytes += one.bytes;
-    hasOthers ||= one.type === 'other';
     if (one.damage !== undefined) damaged.push(one);
     if (one.type === 'symlink') links.add(one.path);
   }
@@ -83,11 +81,10 @@ export async function itemOf(
     doubts: age.doubts,
     bytes,
     entries: entriesOf(file, below),
-    open: () => point.open(file),
+    open: (options) => point.open(file, options),
     ...(!isDirectory && { decrypt: (stored) => decrypt(stored, { path: pathOf(match) }, point) }),
     packed: async () => (await point.packed?.(file)) ?? { root: file.path.slice(1) || '.', members: [] },
     isSlow: point.isSlow,
-    tarLacks: isDirectory ? (point.tarLacks ?? (hasOthers ? point.tarLacksOthers : undefined)) : undefined,
     restoreTo: isSafe ? point.restoreTo?.bind(point, file) : undefined,
     restoreBy: isSafe ? point.restoreBy?.bind(point, file) : undefined,
     inParts: isSafe

@@ -40,9 +40,11 @@ function fromMemory(point: RecoveryPoint): Partial<RecoveryPoint> {
       ];
     },
     listAll: async (directory) => below(await listing(), directory),
-    async open(file) {
+    async open(file, options) {
       const content = file.type === 'file' ? kept.get(file.path) : undefined;
-      return content instanceof Buffer ? Readable.from([content], { objectMode: false }) : point.open(file);
+      return content instanceof Buffer
+        ? Readable.from([content], { objectMode: false })
+        : point.open(file, options);
     },
   };
 }

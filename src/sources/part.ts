@@ -44,10 +44,12 @@ export function partOf(whole: StoredItem, point: RecoveryPoint, selection: Selec
     restoreBy: undefined,
     packed,
     inParts: undefined,
-    tarLacks: STAGED_LACKS,
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
     entries: entriesOf(directory, files),
-    open: async () => tarOfStaged({ directory, files, root: (await packed()).root }, restoreTo),
+    async open({ onLoss } = {}) {
+      onLoss?.(STAGED_LACKS);
+      return tarOfStaged({ directory, files, root: (await packed()).root }, restoreTo);
+    },
   };
 }
 

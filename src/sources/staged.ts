@@ -14,7 +14,7 @@ import { requireInside } from './escaping-link.ts';
 import type { StoredFile, StoredItem } from './store.ts';
 
 export const STAGED_LACKS =
-  'ACLs, extended attributes and hard links are not restored: the files were staged in a local directory';
+  'if the backup has ACLs, extended attributes, hard links, holes, named pipes or devices, they are not restored: the files were staged in a local directory';
 
 interface Staged {
   readonly directory: StoredFile;

@@ -35,6 +35,17 @@ export type Sought = Readonly<{ host?: string | undefined; paths: readonly strin
 /** Where a directory is in a tar, and which members it needs; none: all. `self` is the directory itself, if the tar has no entry for it. */
 export type Packed = Readonly<{ root: string; members: readonly string[]; self?: StoredFile }>;
 
+/** Is told, in one sentence without file names, what a restore does not deliver. It may be told the same several times. */
+export type OnLoss = (loss: string) => void;
+
+/** For the tar of a directory. */
+export interface OpenOptions {
+  /** Is called before the tar ends. */
+  readonly onLoss?: OnLoss;
+  /** Whether the tar may have sparse members, which only GNU tar reads. Default false */
+  readonly allowsSparse?: boolean;
+}
+
 /** What opens the encrypted files of a store. */
 export interface Keys {
   /** A private key of GPG, or identities of age. Without one, GPG uses the keys of this account. */
@@ -84,17 +95,13 @@ export interface RecoveryPoint {
   /** Set if it can only be listed in full. Returns what that listing showed, without reading it again. */
   summary?(): Promise<Summary>;
   /** Streams the bytes of a file, or a tar that has the directory. Fails with the tool's own reason. Nothing is staged in memory or on disk. */
-  open(file: StoredFile): Promise<Readable>;
+  open(file: StoredFile, options?: OpenOptions): Promise<Readable>;
   /** Returns where this machine has the file as it is. */
   localPath?(file: StoredFile): Promise<string>;
-  /** What the tar of `open` never has, if `restoreTo` brings more. */
-  readonly tarLacks?: string;
-  /** Says so if that tar has no pipes and devices. */
-  readonly tarLacksOthers?: string;
   /** Where the directory is in the tar of `open`. Default: the tar has nothing else, with the same path. */
   packed?(directory: StoredFile): Promise<Packed>;
-  /** Has the tool restore a directory, with its whole path, into an empty folder of this machine. Faster than the tar, and keeps hard links. */
-  restoreTo?(file: StoredFile, folder: string): Promise<void>;
+  /** Has the tool restore a directory, with its whole path, into an empty folder of this machine. Faster than the tar. */
+  restoreTo?(file: StoredFile, folder: string, onLoss?: OnLoss): Promise<void>;
   /** The same in a container of this machine, which `run` starts. @returns whether that has worked */
   restoreBy?(file: StoredFile, run: RunRestore): Promise<boolean>;
   /** As `restoreTo`, for some of its files, to where `packed` says. It reads no others, unless it is a tar. */
@@ -194,12 +201,11 @@ export interface StoredItem {
   /** Everything below a directory, with relative paths; nothing for a file. */
   readonly entries: Iterable<StoredEntry>;
   /** As those of `RecoveryPoint`. */
-  open(): Promise<Readable>;
+  open(options?: OpenOptions): Promise<Readable>;
   /** Decrypts what `open` has returned, if it is encrypted. */
   decrypt?(stored: Readable): Promise<Readable>;
   packed(): Promise<Packed>;
-  readonly tarLacks?: string | undefined;
-  readonly restoreTo?: ((folder: string) => Promise<void>) | undefined;
+  readonly restoreTo?: ((folder: string, onLoss?: OnLoss) => Promise<void>) | undefined;
   readonly restoreBy?: ((run: RunRestore) => Promise<boolean>) | undefined;
   /** Whether all of an archive was read to list it. */
   readonly isSlow?: boolean | undefined;

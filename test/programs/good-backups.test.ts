@@ -1,5 +1,5 @@
 // What `validate` says of good backups that look old or incomplete, and that its reasons name their causes.
-import { mkdir, mkdtemp, readdir, rm, truncate, utimes, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, mkdtemp, readdir, rm, truncate, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -162,7 +162,7 @@ describe('restic', needs('restic'), () => {
   const open = async (from: { restic: string; env: string }) =>
     pickItem(await openStore(from, { base: project }), at('srv'), { now: new Date() });
 
-  test('leaves a named pipe out of its tar, and nothing is missing', async () => {
+  test('restores a named pipe through its tar, and nothing is missing', async () => {
     await write('srv/spool/a');
     await execa('mkfifo', [at('srv/spool/pickup')]);
     const item = await open(await backUp());
@@ -172,7 +172,7 @@ describe('restic', needs('restic'), () => {
     const differences = async () =>
       (await compareListing(streamProgram('find', [at('out'), ...LIST]), item.entries)).differences;
     expect(await differences()).toEqual([]);
-    expect(item.tarLacks).toContain('named pipes');
+    expect((await lstat(at('out/spool/pickup'))).isFIFO()).toBe(true);
     await rm(at('out/spool/a'));
     expect(await differences()).toMatchObject([{ listed: { path: 'spool/a' }, restored: undefined }]);
   });

@@ -250,7 +250,6 @@ os.setxattr(sys.argv[1], "system.posix_acl_access", bytes.fromhex("${acl}"))`;
         byTool ? 'system.posix_acl_access user.note' : '',
       );
     }
-    expect(item.tarLacks).toContain('ACLs');
   });
 
   test('does not take zeros for the contents that borg lost', async () => {

@@ -34,7 +34,7 @@ const run = async (script: string, cwd: string): Promise<string> =>
 
 const SEED = `mkdir data; cd data
 for name in plain noted capable shared; do echo $name >$name; done
-ln plain twin; ln -s /etc/hostname link; mkfifo pipe
+ln plain twin; ln -s /etc/hostname link; mkfifo pipe; mknod null c 1 3
 chown -hR 33:34 .; chmod 750 .; chmod 640 plain
 setfattr -n user.note -v 0xff00fe . noted; setcap cap_net_bind_service+ep capable; setfacl -m u:1234:rw . shared`;
 
@@ -45,6 +45,7 @@ const PROBES: readonly (readonly [path: string, Aspect, command: string])[] = [
   ['plain', 'hard links', 'stat -c %h'],
   ['link', 'symbolic links', 'readlink'],
   ['pipe', 'FIFOs', 'stat -c %F'],
+  ['null', 'devices', 'stat -c %F,%t,%T'],
   ['noted', 'extended attributes', 'getfattr -e hex -n user.note'],
   ['capable', 'file capabilities', 'getcap'],
   ['shared', 'ACLs', 'getfacl -n --omit-header'],
@@ -85,7 +86,7 @@ const JOBS = {
   'a tar in restic': ['restic', `${RESTIC}; ${STAGED}; restic backup data.tar`, '/data.tar/data'],
   borg: ['borg', `${BORG}; borg create ::one ${home}/data`, `${home}/data`],
   'a tar in borg': ['borg', `${BORG}; ${STAGED}; borg create ::one data.tar`, '/data.tar/data'],
-  'a zip': ['archives', `zip=$PWD/data.zip; cd ${home}; zip -qry $zip data -x data/pipe`, '/data'],
+  'a zip': ['archives', `zip=$PWD/data.zip; cd ${home}; zip -qry $zip data -x data/pipe data/null`, '/data'],
 } as const;
 type Job = readonly [field: string, script: string, path: string];
 
@@ -130,7 +131,8 @@ describe('a good backup', needs('GNU tar', 'root', 'attributes', 'restic', 'borg
     const node = await createDirectory();
     await run(job[1], node);
     // What the format has no place for is the job's loss.
-    const ofFormat: readonly Aspect[] = name === 'a zip' ? ['hard links', 'FIFOs', ...FILE_ATTRIBUTES] : [];
+    const ofFormat: readonly Aspect[] =
+      name === 'a zip' ? ['hard links', 'FIFOs', 'devices', ...FILE_ATTRIBUTES] : [];
     for (const mode of [{}, { isRoot: false, isLocal: false }]) {
       const { volume, dropped } = await restore(job, node, mode);
       const declared = PROBES.filter(([path, aspect]) =>

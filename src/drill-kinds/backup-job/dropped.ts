@@ -18,12 +18,14 @@ export type Dropped = (source: string, path?: string) => readonly Aspect[];
 const OF_DUMP: readonly Aspect[] = ['owner', 'mode', 'root directory', ...FILE_ATTRIBUTES];
 
 /**
- * @param isLocal whether restic and borg can write into the mount themselves, which requires a volume in a
+ * @param isLocal whether borg can write into the mount itself, which requires a volume in a
  * lab on this machine
  */
 export function findDropped(stored: readonly StoredTarget[], isLocal: (source: string) => boolean): Dropped {
   const ofFiles = stored.flatMap(({ target, ...one }) =>
-    target.kind === 'files' ? { target, ...droppedFrom({ ...one, target }, isLocal(target.source)) } : [],
+    target.kind === 'files'
+      ? { target, aspects: droppedFrom({ ...one, target }, isLocal(target.source)) }
+      : [],
   );
   // A database file that a `files` target also restores keeps the owner and mode from that target.
   const dumps = stored.flatMap(({ target }) =>
@@ -38,34 +40,26 @@ export function findDropped(stored: readonly StoredTarget[], isLocal: (source: s
         : posix.join(file.volume, file.path) === source,
     );
     if (isOfDump) return OF_DUMP;
-    return own.flatMap(({ all, ofRoot = [] }) => (path === '.' ? [...all, ...ofRoot] : all));
+    return own.flatMap(({ aspects }) => aspects);
   };
 }
 
-interface Losses {
-  readonly all: readonly Aspect[];
-  /** What the root directory loses in addition. */
-  readonly ofRoot?: readonly Aspect[];
-}
-
-const NONE: Losses = { all: [] };
-
-function droppedFrom({ target, item, mounted }: StoredTarget<FilesTarget>, isLocal: boolean): Losses {
+function droppedFrom(
+  { target, item, mounted }: StoredTarget<FilesTarget>,
+  isLocal: boolean,
+): readonly Aspect[] {
   const { from, forRunbook } = target;
   const { field } = storeKindOf(from);
   const isInTar = field === 'archives' || item.location?.tar !== undefined;
   const collected = isInTar || field !== 'directory' ? undefined : collectedOf(from);
   const ofCopy = collected ? droppedFromCopy(collected, item) : [];
   // The runbook's copy of a borg repository is made with `borg export-tar`.
-  if (forRunbook?.isRepository) return field === 'borg' ? { all: FILE_ATTRIBUTES } : NONE;
-  if (mounted) return forRunbook ? NONE : { all: [...FILE_ATTRIBUTES, ...ofCopy] };
+  if (forRunbook?.isRepository) return field === 'borg' ? FILE_ATTRIBUTES : [];
+  if (mounted) return forRunbook ? [] : [...FILE_ATTRIBUTES, ...ofCopy];
   // A tar is unpacked on the node, as root.
-  if (item.kind === 'file' || isInTar) return NONE;
-  if (item.restoreTo && isLocal && !forRunbook) return NONE;
-  if (field === 'borg') return { all: FILE_ATTRIBUTES };
-  // `restic dump` has no entry for the directory itself, so only its owner and mode are restored.
-  if (field === 'restic') return { all: ['hard links', 'FIFOs', 'devices'], ofRoot: FILE_ATTRIBUTES };
-  return { all: ofCopy };
+  if (item.kind === 'file' || isInTar) return [];
+  if (item.restoreTo && isLocal && !forRunbook) return [];
+  return field === 'borg' ? FILE_ATTRIBUTES : ofCopy;
 }
 
 function droppedFromCopy({ dropped, rewrittenLinks }: Collected, { entries }: StoredItem): Aspect[] {

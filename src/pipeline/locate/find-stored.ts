@@ -10,7 +10,7 @@ import { listingOnce } from '../../sources/listed-once.ts';
 import { openStore } from '../../sources/open.ts';
 import { parseMoment, pickItem, type PickOptions } from '../../sources/pick.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
-import type { Store, StoredFile, StoredItem } from '../../sources/store.ts';
+import type { OnLoss, OpenOptions, Store, StoredFile, StoredItem } from '../../sources/store.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { isTar } from '../../support/file-extensions.ts';
 import { LONGEST_PASSWORD_FILE } from '../../support/keyed-digest.ts';
@@ -218,9 +218,9 @@ function digestOf(entries: StoredItem['entries']): string {
 export function artifactOf(
   { target, item, store }: StoredTarget,
   digest?: string,
-  lacks?: string,
+  ...lacks: readonly (string | undefined)[]
 ): ArtifactFact {
-  const warnings = [...item.doubts, ...(lacks === undefined ? [] : [lacks])];
+  const warnings = [...item.doubts, ...lacks.filter((one) => one !== undefined)];
   return {
     method: store.name,
     name: `${target.name}: ${item.path}`,
@@ -238,6 +238,9 @@ export function artifactOf(
   };
 }
 
+const MOUNTED_FILE_LACKS =
+  'if the file had ACLs, extended attributes or holes, they are not restored: a single file gets only its content, owner, mode and time';
+
 /**
  * Returns the target with an item that is recorded as soon as it has been read to its end.
  * @param options.hasDigest whether the record has the digest of a file's bytes, which may take longer than loading them. Default true
@@ -249,11 +252,15 @@ export function withRecord<T extends StoredKind>(
 ): StoredTarget<T> {
   const { item } = one;
   let isRecorded = false;
-  const record = (digest?: string, lacks?: string): void => {
-    if (!isRecorded) onArtifact(artifactOf(one, digest, lacks));
+  // A runbook only reads its file.
+  const isMounted = one.mounted && one.target.kind === 'files' && !one.target.forRunbook;
+  const losses = new Set(isMounted ? [MOUNTED_FILE_LACKS] : []);
+  const onLoss: OnLoss = (loss) => void losses.add(loss);
+  const record = (digest?: string): void => {
+    if (!isRecorded) onArtifact(artifactOf(one, digest, ...losses));
     isRecorded = true;
   };
-  const open = async (): Promise<Readable> => {
+  const open = async (options?: OpenOptions): Promise<Readable> => {
     const mayBePassword =
       item.bytes <= LONGEST_PASSWORD_FILE && !isTar(item.path) && one.target.kind !== 'dump';
     const hash = hasDigest && item.kind === 'file' && !mayBePassword ? createHash('sha256') : undefined;
@@ -265,11 +272,11 @@ export function withRecord<T extends StoredKind>(
         done(null, chunk);
       },
       flush(done) {
-        record(hash?.digest('hex'), item.tarLacks);
+        record(hash?.digest('hex'));
         done();
       },
     });
-    return pipeline(await item.open(), watch, () => undefined);
+    return pipeline(await item.open({ ...options, onLoss }), watch, () => undefined);
   };
   const { restoreTo } = item;
   return {
@@ -277,7 +284,7 @@ export function withRecord<T extends StoredKind>(
     item: {
       ...item,
       open,
-      restoreTo: restoreTo && ((directory) => restoreTo(directory).then(() => record())),
+      restoreTo: restoreTo && ((directory) => restoreTo(directory, onLoss).then(() => record())),
       async restoreBy(run) {
         const isRestored = (await item.restoreBy?.(run)) ?? false;
         if (isRestored) record();

@@ -51,7 +51,7 @@ export async function createDestination(
 export const localDirectory = ({ swarm, node, name }: Volume): string | undefined =>
   swarm.localDirectory(node, name);
 
-/** A tool restores by itself where the volume is on this machine: it keeps more than a tar, and says what it could not restore. */
+/** A tool restores by itself where the volume is on this machine: that is faster than a tar, and keeps holes and borg's attributes. */
 export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   const directory = localDirectory(volume);
   if (item.restoreTo && directory !== undefined)
@@ -59,7 +59,8 @@ export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   const inContainer: RunRestore = async (command) => fillInContainer(volume, await item.packed(), command);
   // After a failure, the tar shows whether the container was at fault, or else gives the reason.
   if (volume.swarm.isThisMachine(volume.node) && (await item.restoreBy?.(inContainer))) return;
-  if (item.kind === 'directory') return unpack(volume, await item.open(), await item.packed());
+  if (item.kind === 'directory')
+    return unpack(volume, await item.open({ allowsSparse: true }), await item.packed());
   const { kind, stream } = await openDump(await openDecrypted(item), item.path);
   if (kind === 'tar') return unpack(volume, stream);
   stream.destroy();
@@ -213,7 +214,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     else if (count(entry, -1) < 0) others.set(nameOf(entry), entry);
   }
   const missing = Iterator.from(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
-  // Pipes, sockets and devices have no data, and restic leaves them out of its tars.
+  // Pipes, sockets and devices have no data, and a tar of staged files lacks them.
   const differences = missing
     .filter(({ type }) => type !== 'other')
     .map((listed) => ({ listed, restored: others.get(nameOf(listed)) }));

@@ -18,6 +18,7 @@ import { withList } from '../part.ts';
 import type { Store, StoredFile } from '../store.ts';
 import { askTool, linesOf, readFromTool, resolvePath, type Tool, variablesOf } from '../tool.ts';
 import { collectedOf, readSourceEnvironment } from '../collected.ts';
+import { extractCommand } from './in-container.ts';
 
 const BorgSource = z.strictObject({ borg: sourceText.describe('repository'), ...COMMON_FIELDS });
 export type BorgSource = z.infer<typeof BorgSource>;
@@ -37,6 +38,9 @@ export const BORG = {
   },
   open: openBorg,
 } satisfies StoreKind<BorgSource>;
+
+const TAR_LACKS =
+  'if the backup has ACLs, extended attributes or sparse files, the attributes are not restored and the holes are filled: `borg export-tar` omits them, and `borg list` does not show whether there are any';
 
 export async function openBorg(source: BorgSource, base: string): Promise<Store> {
   const { borg } = source;
@@ -75,6 +79,9 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
   const listed = JSON.parse(
     await askTool(tool, list).catch((error: unknown) => blameVersion(tool, error)),
   ) as RepositoryList;
+  const { mode } = listed.encryption;
+  // A container gets only the repository's folder, and a key file is elsewhere.
+  const isSelfContained = repository.startsWith('/') && !mode.startsWith('keyfile');
   // Their times have whole seconds. Of two in the same second, borg lists the newer one last, and the first one counts here.
   const archives = listed.archives.toReversed();
   // `{hostname}-{now}` is usual.
@@ -89,15 +96,20 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
         host: hostname,
         evidence: says('the archive', dateOf(time)),
         series: names[index]?.series ?? name,
-        open: async (file) => {
-          if (file.type === 'directory')
+        open: async (file, { onLoss } = {}) => {
+          if (file.type === 'directory') {
+            onLoss?.(TAR_LACKS);
             return readFromTool(tool, ['export-tar', ...archive, '-', ...only(file)]);
+          }
           // Of a file with two names, borg prints only the first.
           const path = file.source ?? file.path;
           return readFromTool(tool, ['extract', '--stdout', ...archive, ...only({ ...file, path })]);
         },
-        tarLacks: 'ACLs and extended attributes are not restored: `borg export-tar` omits them',
         restoreTo: (file, folder) => extract(tool, folder, [...archive, ...only(file)]),
+        async restoreBy(file, run) {
+          const command = isSelfContained && extractCommand(tool, repository, [...archive, ...only(file)]);
+          return command ? run(command) : false;
+        },
         restorePart: ({ directory, files }, folder) =>
           withList([...[directory, ...files].map(patternOf), '- re:^'].join('\n'), (list) =>
             extract(tool, folder, ['--patterns-from', list, ...archive]),
@@ -106,12 +118,12 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
       () => filesOf(tool, name),
     );
   });
-  const { mode } = listed.encryption;
   return {
     name: tool.store,
     isEncrypted: !/^(none|authenticated)/.test(mode),
     points: async () => points,
-    copyLacks: 'ACLs and extended attributes are not restored: the copy of the repository has none',
+    copyLacks:
+      'if the backup has ACLs or extended attributes, they are not restored: the copy of the repository has none',
     async copyTo(folder, copied) {
       const copy = await toCopy(tool, folder);
       await askTool(copy, ['init', '--encryption', mode.replace('keyfile', 'repokey')]);

@@ -93,10 +93,10 @@ export async function openDirectory(
       if (last?.path !== path) last = { path, files: listBelow(path) };
       return last.files;
     },
-    async open(file) {
+    async open(file, { allowsSparse = false } = {}) {
       const local = await localPath(file);
       if (file.type !== 'directory') return createReadStream(local);
-      if (owners.size === 0) return packFrom(local, '.');
+      if (owners.size === 0) return packFrom(local, ...(allowsSparse ? ['--sparse'] : []), '.');
       return tarAsListed(
         { directory: file, files: await point.listAll(file.path), root: '.' },
         await realpath(local),
@@ -118,7 +118,9 @@ export async function openDirectory(
           `--directory=${folder}`,
         ];
         return finished(
-          streamProgram(gnuTar(), unpack, { input: packFrom(local, ...onlyListed(list)) }).resume(),
+          streamProgram(gnuTar(), unpack, {
+            input: packFrom(local, '--sparse', ...onlyListed(list)),
+          }).resume(),
         );
       });
     },

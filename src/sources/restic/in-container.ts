@@ -19,7 +19,17 @@ export async function restoreCommand(
   if (RESTIC_PASSWORD_COMMAND) return undefined;
   const password = file ? decodeLoosely(await readFile(resolve(tool.cwd, file))).trim() : RESTIC_PASSWORD;
   return {
-    argv: ['restic', '--repo=/store', '--no-lock', '--no-cache', '--quiet', 'restore', '--target=.', ...args],
+    argv: [
+      'restic',
+      '--repo=/store',
+      '--no-lock',
+      '--no-cache',
+      '--quiet',
+      'restore',
+      '--sparse',
+      '--target=.',
+      ...args,
+    ],
     store: repository,
     secret: `RESTIC_PASSWORD=${password}`,
   };

@@ -6,6 +6,7 @@ import { FileList } from '../file-list.ts';
 import { ROOT } from '../root.ts';
 import type { Sought, StoredFile } from '../store.ts';
 import { linesOf } from '../tool.ts';
+import { unixMode } from './trees.ts';
 
 /** By path: itself and what is in it. */
 type Listing = ReadonlyMap<string, FileList>;
@@ -125,6 +126,5 @@ const fileOf = ({ path, type, size = 0, mtime, uid, gid, mode }: Node): StoredFi
   gid,
   bytes: type === 'file' ? size : 0,
   changedAt: Date.parse(mtime),
-  // Go has setuid, setgid and the sticky bit elsewhere (https://pkg.go.dev/io/fs#FileMode).
-  mode: (mode & 0o777) | ((mode >>> 12) & 0o6000) | ((mode >>> 11) & 0o1000),
+  mode: unixMode(mode),
 });

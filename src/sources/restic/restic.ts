@@ -5,6 +5,7 @@ import { finished } from 'node:stream/promises';
 import { z } from 'zod';
 import { readNames } from '../../support/dates-in-names.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
+import { once } from '../../support/once.ts';
 import { reiterable } from '../../support/reiterable.ts';
 import { says } from '../age.ts';
 import { cacheOf } from '../cache.ts';
@@ -13,8 +14,12 @@ import { withList } from '../part.ts';
 import { Listings } from './listings.ts';
 import type { RecoveryPoint, RestoreCommand, Sought, Store } from '../store.ts';
 import { askTool, readFromTool, resolvePath, type Tool, variablesOf } from '../tool.ts';
+import { completeDump } from './complete-dump.ts';
+import { parseMasterKey } from './encryption.ts';
+import { describeFilledHoles, mayHaveHoles, ZEROS } from './holes.ts';
 import { restoreCommand } from './in-container.ts';
 import { readLabel } from './labels.ts';
+import { Trees } from './trees.ts';
 import { usage } from '../../support/errors.ts';
 import { collectedOf, readSourceEnvironment } from '../collected.ts';
 
@@ -73,22 +78,27 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
       'Mount the remote storage as a directory, or copy the repository to this machine with a command in `from.fetch`. Then set `from.restic` to the local path.',
     );
   // Without a cache, a remote repository would send its index for each command.
-  const run = ['--no-lock', '--cache-dir', await cacheOf(repository)];
+  const cache = await cacheOf(repository);
+  const run = ['--no-lock', '--cache-dir', cache];
   const ask = (...args: string[]): Promise<string> => askTool(tool, [...run, ...args], { onWarnings });
   const read = (...args: string[]): Readable => readFromTool(tool, [...run, ...args]);
   let warnings = '';
   const onWarnings = (text: string): void => void (warnings += text);
+  const masterKey = once(async () => parseMasterKey(await ask('--quiet', 'cat', 'masterkey')));
   let listed: Promise<Snapshot[]> | undefined;
   const list = (): Promise<Snapshot[]> => (listed ??= readSnapshots());
   const readSnapshots = async (): Promise<Snapshot[]> => {
     const all = (JSON.parse(await ask('snapshots', '--json')) ?? []) as Snapshot[];
     if (isRemote || !(labels ?? mayHaveLabels(all))) return all;
-    const key = await ask('--quiet', 'cat', 'masterkey');
+    const key = await masterKey();
     const labelled: Snapshot[] = [];
     for (const one of all) labelled.push({ ...one, label: await readLabel(repository, one.id, key) });
     return labelled;
   };
   const listings = new Listings(read);
+  const trees = new Trees(cache, masterKey);
+  const restoreHelp = once(() => text(read('restore', '--help')));
+  const canRestore: Access['canRestore'] = async (option) => (await restoreHelp()).includes(option);
   const inTurn = takeTurns();
   const commandFor: Access['commandFor'] = async (...args) =>
     isRemote ? undefined : restoreCommand(tool, repository, args);
@@ -108,7 +118,7 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
       };
       return (await list())
         .filter(isWanted)
-        .map((one) => pointOf(one, { read, list: listIn, inTurn, commandFor }));
+        .map((one) => pointOf(one, { read, list: listIn, trees, canRestore, inTurn, commandFor }));
     },
     async requireReadable() {
       // It warns of a snapshot that it can't read, leaves it out, and succeeds.
@@ -138,7 +148,7 @@ function toCopy(tool: Tool, folder: string): Tool {
 /** The tag of autorestic begins so; then comes the name in its configuration. */
 export const LOCATION = 'ar:location:';
 
-interface Snapshot extends Readonly<Record<'id' | 'short_id' | 'time', string>> {
+interface Snapshot extends Readonly<Record<'id' | 'short_id' | 'time' | 'tree', string>> {
   readonly hostname?: string;
   readonly paths?: readonly string[];
   readonly tags?: readonly string[];
@@ -159,6 +169,9 @@ type Read = (...args: string[]) => Readable;
 interface Access {
   readonly read: Read;
   readonly list: Listings['list'];
+  readonly trees: Trees;
+  /** Whether `restic restore` has this option. */
+  readonly canRestore: (option: string) => Promise<boolean>;
   /** Runs the restore when few others do: each takes its own memory, and they share the disk. */
   readonly inTurn: <T>(restore: () => Promise<T>) => Promise<T>;
   readonly commandFor: (...args: string[]) => Promise<RestoreCommand | undefined>;
@@ -181,11 +194,18 @@ function takeTurns(): Access['inTurn'] {
 }
 
 function pointOf(
-  { id, short_id, time, hostname, paths = [], tags = [], label }: Snapshot,
-  { read, list, inTurn, commandFor }: Access,
+  { id, short_id, time, tree, hostname, paths = [], tags = [], label }: Snapshot,
+  { read, list, trees, canRestore, inTurn, commandFor }: Access,
 ): RecoveryPoint {
-  const restore = (folder: string, ...options: string[]): Promise<void> =>
-    inTurn(() => finished(read('restore', id, '--target', folder, ...options).resume()));
+  async function restore(folder: string, ...options: string[]): Promise<void> {
+    const sparse = (await canRestore('--sparse')) ? ['--sparse'] : [];
+    await inTurn(() => finished(read('restore', id, '--target', folder, ...sparse, ...options).resume()));
+  }
+  async function fillsHoles(directory: string): Promise<boolean> {
+    if (await canRestore('--sparse')) return false;
+    const hasLargeFile = Iterator.from(await list(id, [directory], true)).some(({ bytes }) => bytes >= ZEROS);
+    return hasLargeFile && mayHaveHoles(trees.walk(tree, directory));
+  }
   return {
     id,
     name: `snapshot ${short_id}`,
@@ -205,17 +225,22 @@ function pointOf(
       const all = await list(id, [directory], true);
       return reiterable(() => Iterator.from(all).filter(({ path }) => path !== directory));
     },
-    open: async ({ path }) => read('dump', id, path),
-    tarLacksOthers: 'its named pipes and devices were left out: `restic dump` omits them',
+    async open({ path, type }, { onLoss = () => undefined } = {}) {
+      const dump = read('dump', id, path);
+      return type === 'directory' ? completeDump(dump, trees.walk(tree, path), onLoss) : dump;
+    },
     packed: async (self) => ({ root: self.path.slice(1), members: [], self }),
-    restoreTo: ({ path }, folder) => restore(folder, ...only(path)),
+    async restoreTo({ path }, folder, onLoss) {
+      const [isFilled] = await Promise.all([fillsHoles(path), restore(folder, ...only(path))]);
+      if (isFilled) onLoss?.(describeFilledHoles('restic before 0.15'));
+    },
     async restoreBy({ path }, run) {
       const command = await commandFor(id, ...only(path));
       return command !== undefined && inTurn(() => run(command));
     },
     async restorePart({ roots }, folder) {
       const patterns = roots.map(patternOf);
-      if ((await text(read('restore', '--help'))).includes('--include-file'))
+      if (await canRestore('--include-file'))
         // It expands variables there, and trims each line.
         return withList(
           patterns.map((one) => one.replaceAll('$', '$$$$').replace(/\s$/, '[$&]')).join('\n'),

@@ -43,7 +43,7 @@ export async function restoreItem(item: StoredItem, volume: string, { byTool = f
   const packed = await item.packed();
   if (byTool && item.restoreTo) return fillDirectory(volume, packed, item.restoreTo);
   const [program = '', ...args] = unpackCommand(volume, packed);
-  await execa(program, args, { input: await item.open() });
+  await execa(program, args, { input: await item.open({ allowsSparse: true }) });
 }
 
 /** Lists what is in a volume then: itself first, owners as numbers, one line an entry, without the times. */
