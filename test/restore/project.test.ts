@@ -58,10 +58,6 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
     await requireShop(machine);
   });
 
-  test('keeps hard links, which only restic itself restores', async () => {
-    expect(await machine.root.ok('stat --format=%h /srv/shop/paid*/2026/first.txt')).toBe('2');
-  });
-
   test('starts no service before its data, and the backup job and a command only by the printed lines', async () => {
     const seen = () => machine.root.ok('cd /mnt/seen; ls; cat *');
     expect(await seen()).toBe(`web\n${PICTURES}`);

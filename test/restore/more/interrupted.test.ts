@@ -136,7 +136,6 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
     await machine.root.ok('rm /mnt/restic/data; mv /mnt/packs /mnt/restic/data');
     expect(said).toContain('Restored: the data is back');
     await requireShop(machine);
-    expect(await machine.root.ok('stat --format=%h /srv/shop/paid*/2026/first.txt')).toBe('1');
     await expectNothingLeft();
   });
 

@@ -119,7 +119,8 @@ db psql -U shop -Atc "${query}"`);
 /** @throws unless every row and file is as in the backup */
 export async function requireShop({ root }: NewMachine): Promise<void> {
   await root.ok(`diff -r /mnt/production/uploads ${UPLOADS}; [ "$(stat -c %u ${UPLOADS} ${UPLOADS}/1.bin | uniq)" = 33 ]
-diff -r /mnt/production/bills "/srv/shop/paid bill's"; cmp /mnt/production/key.txt /srv/shop/key.txt`);
+diff -r /mnt/production/bills "/srv/shop/paid bill's"; cmp /mnt/production/key.txt /srv/shop/key.txt
+[ "$(stat --format=%h /srv/shop/paid*s/2026/first.txt)" = 2 ]`);
   const rows = await sql(root, 'select count(*) from orders');
   if (rows !== '500') throw new Error(`expected 500 orders, got ${rows}`);
 }
