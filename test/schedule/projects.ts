@@ -88,7 +88,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     files: ['cli/more/*', 'programs/**/*', 'own-backup/in-store/**/*', 'released/*'],
     limit: 240,
   },
-  // Good backups and single faults, through the exact comparison of each kind of drill, on real servers.
+  // Good backups and single faults, through the exact comparison of each kind of drill. Those on real servers are in `stacks`.
   conformance: { ...COMPUTING, when: 'change', files: ['conformance/*'], workers: 2, limit: 600 },
   // A stored backup, a real application, `swarm-drill restore` on a new machine, and runs that nobody watches.
   labs: {

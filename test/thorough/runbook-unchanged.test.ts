@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import { followHere } from '../support/follow-here.ts';
-import { randomScript } from '../programs/runbook/random-script.ts';
+import { randomScript } from './random-script.ts';
 
 const home = await mkdtemp(join(tmpdir(), 'swarm-drill-unchanged-'));
 afterAll(() => rm(home, { recursive: true }));

@@ -3,14 +3,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { initDrill } from '../../src/operations/init/init.ts';
-import type { Judged } from '../../src/pipeline/verify/application/findings.ts';
-import { sha256 } from '../../src/support/sha256.ts';
-import { dumpOfShop } from '../own-backup/support/dump.ts';
-import { above, type ExpectedFinding, like } from '../support/expected-finding.ts';
-import { needs } from '../support/needs.ts';
-import { initRestic } from '../support/restic.ts';
-import { COPY, openVolume, PASSWORD, type Stored } from './support/recorded-volume.ts';
+import { initDrill } from '../../../src/operations/init/init.ts';
+import type { Judged } from '../../../src/pipeline/verify/application/findings.ts';
+import { sha256 } from '../../../src/support/sha256.ts';
+import { dumpOfShop } from '../../own-backup/support/dump.ts';
+import { above, type ExpectedFinding, like } from '../../support/expected-finding.ts';
+import { needs } from '../../support/needs.ts';
+import { initRestic } from '../../support/restic.ts';
+import { COPY, openVolume, PASSWORD, type Stored } from '../support/recorded-volume.ts';
 
 /** All of it belongs to user 33, and is a year old. Picture 100 is 200 days old, and 299 is from yesterday. */
 const FILES = String.raw`
