@@ -36,6 +36,8 @@ const asPattern = (line: string): RegExp =>
       .trim()
       .replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)
       .replaceAll('…', '.*')
+      // A test's backup is minutes old on a slow machine.
+      .replaceAll(' s old', ' (?:s|min) old')
       .replaceAll(/[\da-f]*\d(?:[\d,a-f]|\\\.)*/g, String.raw`[\da-f][\d,.a-f]*`),
   );
 
