@@ -1,10 +1,10 @@
 // The compose files as a restore deploys them. On a real machine they are as the user wrote them; a lab has to change them.
+import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { RestoreRequest } from '../plan/request.ts';
 
 export interface Deployed {
-  readonly request: RestoreRequest;
+  readonly request: Pick<ReadDrill, 'env' | 'file'>;
   /** The manager, or the only one. */
   readonly machine: Machine;
   readonly stack: StackFacts;
