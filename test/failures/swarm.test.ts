@@ -29,6 +29,22 @@ await testVariants({
     fields: { disaster: ['power-cut', TYPO] },
     expected: { '.power-cut': red('not-restarted', AT_DB), '.typo': green('db') },
   },
+  refused: {
+    fields: {
+      nights: 1,
+      disaster: {
+        ...TYPO,
+        command: `${TYPO.command} && createdb -U shop ledger && psql -U shop ledger -c "CREATE TABLE entries ()"`,
+      },
+    },
+    expected: {
+      '.typo': {
+        verdict: 'inconclusive',
+        more: ({ reason }) =>
+          expect(reason).toMatch(/^`swarm-drill restore` would refuse: db: also has 1 database \(ledger\)/),
+      },
+    },
+  },
   'excluded-table': {
     script: (text) => text.replace('pg_dump', 'pg_dump --exclude-table-data=orders'),
     fields: { disaster: 'volume-removed' },
