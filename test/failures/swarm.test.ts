@@ -34,7 +34,7 @@ await testVariants({
       nights: 1,
       disaster: {
         ...TYPO,
-        command: `${TYPO.command} && createdb -U shop ledger && psql -U shop ledger -c "CREATE TABLE entries ()"`,
+        command: `${TYPO.command} && createdb -U shop ledger && psql -U shop ledger -c "CREATE TABLE entries AS SELECT 1"`,
       },
     },
     expected: {
