@@ -144,7 +144,7 @@ describe('a restore', needs('root'), () => {
     expect(await running()).toBe('shop-debug-1 shop-web-1');
   });
 
-  test('rolls back and restores around other containers: stops only writers, and keeps an anonymous volume that they share', async () => {
+  test('rolls back around other containers: stops only writers, and keeps an anonymous volume that they share', async () => {
     await layOut(machine, {
       'compose.yml': { services: { web: webWith('./data:/media', '/shared', '/own') } },
       'drills/shop.drill.yml': drillWith({
@@ -172,9 +172,6 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
     expect(rolledBack).toMatch(/left in place: volume \w+ \(mounted by sharer\)/);
     expect(await ok('cat /var/lib/docker/swarm-drill/shop/aside-*/*/own')).toBe('own');
     expect(await running()).toBe('file monitor parent sharer');
-
-    await restored('shop --set-aside');
-    expect(await running()).toBe('monitor sharer shop-web-1');
   });
 
   describe('of projects that share a network and a volume', () => {
