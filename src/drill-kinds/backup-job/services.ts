@@ -8,7 +8,7 @@ import {
 } from '../../pipeline/verify/application/services/look-at-service.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
 import { startDeadlines } from '../../pipeline/verify/application/services/start-deadlines.ts';
-import { isAnswer, type Working } from '../../pipeline/verify/application/working/look.ts';
+import { isAnswer, type Working } from '../../pipeline/verify/application/services/working.ts';
 import { answeringServices, type RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { servicesToStart, type Session, withoutSidecars } from '../../pipeline/deploy/session.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
 import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
 import { type ReadDrill, withSources } from '../../pipeline/plan/read-drill.ts';
-import { findWorking, type Working } from '../../pipeline/verify/application/working/look.ts';
+import { findWorking, type Working } from '../../pipeline/verify/application/services/working.ts';
 import type { DuringJob } from '../../pipeline/verify/baseline/job/busy/checks.ts';
 import type { JobPlace } from '../../pipeline/verify/baseline/job/checks.ts';
 import type { SecondNight } from '../../pipeline/verify/baseline/job/nights/second-night.ts';

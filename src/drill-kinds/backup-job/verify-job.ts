@@ -9,7 +9,7 @@ import { coverageOfStack } from '../../pipeline/verify/checks/coverage.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
 import { askRestored } from '../../pipeline/verify/expect/ask-restored.ts';
 import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
-import { awaitBack, worksAsBefore } from '../../pipeline/verify/application/working/is-back.ts';
+import { awaitBack, worksAsBefore } from '../../pipeline/verify/application/services/works-as-before.ts';
 import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import { RunningApp } from '../../pipeline/deploy/app/running-app.ts';
 import { survivingMarkers } from '../../pipeline/verify/baseline/job/checks.ts';

@@ -14,6 +14,7 @@ async function ask(server: Server, { patience = 0, pages = 40 } = {}): Promise<A
       address: '127.0.0.1',
       port,
       timeout: 2,
+      failsFrom: 500,
       patience: { failure: patience, gateway: patience, silence: 0 },
     },
   ];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { SharedSeed } from '../../../drill/shared-seed.ts';
 import type { OpenStorage } from '../../../pipeline/backup/storage/open-storage.ts';
 import type { Session } from '../../../pipeline/deploy/session.ts';
-import type { Working } from '../../../pipeline/verify/application/working/look.ts';
+import type { Working } from '../../../pipeline/verify/application/services/working.ts';
 import type { JobDrill } from '../read-job.ts';
 import type { CopiedContainer } from './containers.ts';
 import type { CopiedMounts } from './mounts.ts';

@@ -6,7 +6,7 @@ import { differencesBetween } from '../../../lab/swarm/differences.ts';
 import { type Inventory, INVENTORY_KINDS, listLocalObjects } from '../../../lab/swarm/inventory.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { type Session, START_LIMIT } from '../../../pipeline/deploy/session.ts';
-import { findWorking } from '../../../pipeline/verify/application/working/look.ts';
+import { findWorking } from '../../../pipeline/verify/application/services/working.ts';
 import { saveSnapshot } from '../../../pipeline/verify/baseline/job/snapshot-file.ts';
 import type { StackContainer } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { monotonic, utcNow } from '../../../support/clock.ts';

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
 import { STEADY_AFTER } from '../../../pipeline/verify/application/services/look-at-service.ts';
-import { findRunning, findWorking } from '../../../pipeline/verify/application/working/look.ts';
+import { findRunning, findWorking } from '../../../pipeline/verify/application/services/working.ts';
 import { loadSnapshot } from '../../../pipeline/verify/baseline/job/snapshot-file.ts';
 import { monotonic, seconds } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
@@ -75,8 +75,8 @@ async function awaitPorts(session: Session, copy: Copy): Promise<void> {
   const look = async (): Promise<Answer<true>> => {
     for (const service of servicesOf(session)) {
       const ports = copy.services.find(({ fullName }) => fullName === service.fullName)?.ports ?? [];
-      const listeners = ports.length > 0 ? (await findRunning(session, service))?.listeners : [];
-      const [closed] = ports.find(([port]) => !listeners?.some((one) => one.port === port)) ?? [];
+      const listeners = ports.length > 0 ? (await findRunning(session, service)).listeners : [];
+      const [closed] = ports.find(([port]) => !listeners.some((one) => one.port === port)) ?? [];
       if (closed !== undefined) return { notYet: `${service.name} does not listen on port ${closed}` };
     }
     return { done: true };

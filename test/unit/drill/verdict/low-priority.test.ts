@@ -6,7 +6,7 @@ import { MEASURE_ELSEWHERE } from '../../../../src/drill/verdict/verdict.ts';
 import type { Check } from '../../../../src/model/check.ts';
 import { observed } from '../../../../src/model/observation.ts';
 import { adviseOn } from '../../../../src/pipeline/report/view/advice.ts';
-import { found } from '../../../../src/pipeline/verify/application/working/wording.ts';
+import { found } from '../../../../src/pipeline/verify/application/services/wording.ts';
 import { seconds } from '../../../../src/support/clock.ts';
 import { finding } from '../../../../src/support/errors.ts';
 import { InMemoryApplication, outagePlan, runInMemory, runtime } from '../../../support/in-memory-drill.ts';

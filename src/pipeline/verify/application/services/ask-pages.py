@@ -1,6 +1,7 @@
 """Asks the ports of one container for `/`, and for the pages and pictures behind it, for ask-pages.ts. It only connects to these ports.
 
-Its input is JSON: host, ports (address, port, timeout, seconds of patience with a failure and with a gateway), pages (the most), seconds.
+Its input is JSON: host, ports, pages (the most), seconds.
+Each port has: address, port, timeout, failsFrom (a status), patience (seconds, with a failure, a gateway and silence).
 It prints a list with port, status and pages for each. The status is null if the port does not answer in HTTP.
 """
 
@@ -115,7 +116,7 @@ class Links(HTMLParser):
         self.hosts[urlsplit(url).netloc] += 1
 
 
-def open_front(port: Port, host: str, patience: dict[str, float]) -> Answer | None:
+def open_front(port: Port, host: str, fails_from: int, patience: dict[str, float]) -> Answer | None:
     """Asks again while the application may still be starting."""
     began = time.monotonic()
     while True:
@@ -127,7 +128,7 @@ def open_front(port: Port, host: str, patience: dict[str, float]) -> Answer | No
             secure = port.follow(f"https://{host}/")
             port.has_tls = secure is not None
             front = secure or front
-        if front and front.status < 500:
+        if front and front.status < fails_from:
             return front
         kind = "silence" if not front else "gateway" if front.status in OF_GATEWAYS else "failure"
         if time.monotonic() - began >= patience[kind]:
@@ -187,7 +188,7 @@ def crawl(port: Port, front: Answer, most: int, seconds: float) -> dict[str, int
 
 def look_at(asked: dict, request: dict) -> dict:
     port = Port(asked["address"], asked["port"], asked["timeout"])
-    front = open_front(port, request["host"], asked["patience"])
+    front = open_front(port, request["host"], asked["failsFrom"], asked["patience"])
     if not front:
         return {"port": port.port, "status": None, "pages": {}}
     port.timeout = min(port.timeout, 5)

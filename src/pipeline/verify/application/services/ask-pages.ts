@@ -12,6 +12,7 @@ import { databaseOf } from '../../../../databases/recognise.ts';
 import type { Listener } from '../../../deploy/listening.ts';
 import { portsOf, speaksOtherProtocol } from '../../expect/proposal.ts';
 import type { SeenService } from './look-at-service.ts';
+import type { Probes } from './probes.ts';
 import type { Before } from './seen.ts';
 
 export const PROGRAM = readFileSync(join(import.meta.dirname, 'ask-pages.py'), 'utf8');
@@ -24,7 +25,7 @@ export interface AskedPort {
   readonly pages: Readonly<Record<string, number | null>>;
 }
 
-export interface Asking {
+export interface Asking extends Pick<Probes, 'failsFrom'> {
   readonly startedAt: number;
   /** Returns what is known of the front page at a port; `silent` if the port spoke no HTTP. */
   readonly before: (port: number) => Before | 'silent';
@@ -51,7 +52,8 @@ export async function askPages(
 ): Promise<AskedPort[]> {
   const { service } = seen[0];
   const age = monotonic() - asking.startedAt;
-  const ports = listenersToAsk(service, listeners, container?.inspection.HostConfig.NetworkMode).map(
+  const wanted = listeners.filter(({ port }) => asking.failsFrom(port) !== undefined);
+  const ports = listenersToAsk(service, wanted, container?.inspection.HostConfig.NetworkMode).map(
     ({ address, port }) => {
       const before = asking.before(port);
       const { failure, gateway, silence } = PATIENCE[before];
@@ -63,6 +65,7 @@ export async function askPages(
       return {
         address,
         port,
+        failsFrom: asking.failsFrom(port),
         timeout: scaled(seconds(timeout)),
         patience: {
           failure: left(failure),

@@ -2,7 +2,8 @@
 import { sha256 } from '../../../../support/sha256.ts';
 import type { RestoredApplication } from '../application.ts';
 import { type Finding, type Judged, notCheckedFor, type Past, type Usual } from '../findings.ts';
-import { type Front, isFailure, type Looked, SILENT } from './look.ts';
+import { type Front, isFailure } from './fronts.ts';
+import { type Looked, SILENT } from './look.ts';
 import { judgeSeen, type Seen } from './seen.ts';
 import { describeRequests, describeSteady, found } from './wording.ts';
 

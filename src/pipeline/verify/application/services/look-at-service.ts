@@ -22,8 +22,8 @@ import {
   findCrash,
   isNotRunning,
 } from '../../../deploy/running.ts';
-import { portsOf } from '../../expect/proposal.ts';
 import { asWallTime, type Started } from '../application.ts';
+import { probesOf, type Probing } from './probes.ts';
 import { type Before, type Seen, troubleOf } from './seen.ts';
 import type { StartDeadlines } from './start-deadlines.ts';
 import { describeEnded, found } from './wording.ts';
@@ -36,7 +36,7 @@ export interface SeenService {
   readonly listeners: readonly Listener[];
 }
 
-export interface Looking extends Started {
+export interface Looking extends Started, Probing {
   /** Returns what is known of a service or a port, by its key. */
   readonly before: (key: string) => Before;
   /** Full names of the services that have answered already. */
@@ -82,22 +82,26 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   if (!isUp) return down(await whyEnded(swarm, service, lives));
   const { running: container } = lives;
   // Exit code 0 ends a job. A service with a port has not done its work by exiting.
-  const ports = (container || lives.lastEnded ? portsOf(service) : []).map(async (port): Promise<Seen> => {
-    const isOpen = listens(listeners, port);
-    const logging = container ?? lives.lastEnded;
-    const error = logging && !isOpen ? await readLastError(logging) : undefined;
-    const deadline = deadlines.of(`${key}:${port}`);
-    const passedDeadline = isAhead(deadline) ? undefined : deadline?.name;
-    const closed = troubleOf((evidence) =>
-      found('port-not-listening', { subject: thing, port, passedDeadline, error, ...evidence }),
-    );
-    return {
-      key: `${key}:${port}`,
-      thing: `${thing}:${port}`,
-      service,
-      trouble: isOpen ? undefined : closed,
-    };
-  });
+  const ports = (container || lives.lastEnded ? probesOf(service, looking).ports : []).map(
+    async (port): Promise<Seen> => {
+      const isOpen = listens(listeners, port);
+      const logging = container ?? lives.lastEnded;
+      const error = logging && !isOpen ? await readLastError(logging) : undefined;
+      const deadline = deadlines.of(`${key}:${port}`);
+      const passedDeadline = isAhead(deadline) ? undefined : deadline?.name;
+      const closed = troubleOf(
+        (evidence) =>
+          found('port-not-listening', { subject: thing, port, passedDeadline, error, ...evidence }),
+        error,
+      );
+      return {
+        key: `${key}:${port}`,
+        thing: `${thing}:${port}`,
+        service,
+        trouble: isOpen ? undefined : closed,
+      };
+    },
+  );
   return {
     seen: [{ key, thing, service, trouble: undefined }, ...(await Promise.all(ports))],
     container,
@@ -162,10 +166,9 @@ async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Live
 }
 
 /** Returns how it is when all is well, or when the patience with it is over. */
-export function awaitSettled(
-  service: ServiceFacts,
-  { session, startedAt, before, answered, deadlines }: Looking,
-) {
+export function awaitSettled(service: ServiceFacts, looking: Looking) {
+  const { session, startedAt, before, answered, deadlines } = looking;
+  const { ports: wanted } = probesOf(service, looking);
   const { swarm } = session;
   const { fullName } = service;
   let firstStart: string | undefined;
@@ -190,7 +193,7 @@ export function awaitSettled(
       return { done: state };
     }
     if (age < STEADY_AFTER && !answered.has(fullName)) return { notYet: 'it has just started' };
-    const ports = lives.running ? portsOf(service) : [];
+    const ports = lives.running ? wanted : [];
     const hasOne = ports.some((port) => listens(listeners, port));
     const isUnhealthy = lives.running?.inspection.State.Health?.Status === 'unhealthy';
     const isAwaited = (key: string): boolean => {
@@ -202,8 +205,8 @@ export function awaitSettled(
     return awaited === undefined ? { done: state } : { notYet: `nothing listens on port ${awaited}` };
   };
   // This limit runs out only if the engine does not answer.
-  const ends = portsOf(service).map((port) => deadlines.of(`${fullName}:${port}`)?.at ?? 0);
-  const longest = Math.max(TO_SETTLE.works, ...ends.map((at) => at - monotonic()));
+  const ends = wanted.map((port) => deadlines.of(`${fullName}:${port}`)?.at ?? 0);
+  const longest = Math.max(scaled(TO_SETTLE.works), ...ends.map((at) => at - monotonic()));
   return waitUntil(service.name, look, { limit: seconds(longest + 60) });
 }
 

@@ -21,14 +21,17 @@ export interface Seen {
 export interface Trouble {
   /** With the service's own error, if it has one. */
   readonly reason: string;
+  /** What a failing health check printed, or the last error in the log of a service whose port is closed. */
+  readonly error: string | undefined;
   /** Without evidence, its text is the reason. */
   readonly toFinding: (evidence: Evidence) => Coded;
   /** Set if empty volumes can't show more: nothing has started the service. */
   readonly isFinal?: true;
 }
 
-export const troubleOf = (toFinding: Trouble['toFinding']): Trouble => ({
+export const troubleOf = (toFinding: Trouble['toFinding'], error?: string): Trouble => ({
   reason: toFinding({}).text,
+  error,
   toFinding,
 });
 

@@ -74,6 +74,21 @@ export const found = defineFindings({
   'no-service-started': ({ isRestore }: { isRestore: boolean }) =>
     isRestore ? 'the restore has started no service' : 'the drill starts no service',
   'no-http-port': () => 'no service has a port that speaks HTTP',
+  'service-not-back': ({ subject }: { subject: string }) =>
+    `service "${subject}" ran before the failure, but does not run now`,
+  'recovery-failed-already': () => 'another check has shown that the application is not back',
+  'port-not-back': ({ subject, port, error }: AtPort) =>
+    `${subject}:${port} was open before the failure, but nothing listens on it now${quoteLastError(error)}`,
+  'page-not-back': ({
+    subject,
+    port,
+    error,
+    before,
+    status,
+  }: AtPort & { before: number; status: number | null }) =>
+    `${subject}:${port} returned status ${before} for the page / before the failure, but ${status === null ? 'does not answer' : `returns status ${status}`} now${quoteLastError(error)}`,
+  'health-not-back': ({ subject, output }: { subject: string; output: string | undefined }) =>
+    `the health check of service "${subject}" passed before the failure, but fails now${output === undefined ? '' : ` (it printed: ${output})`}`,
 });
 
 const describeAddress = ({ subject, port }: Address): string => `${subject}:${port}`;
@@ -122,3 +137,12 @@ export const describeSteady = (services: number): string =>
   `${count(services, 'service')}, none of which restarts`;
 export const describeRequests = (fronts: readonly string[], pages: number): string =>
   `requested / from ${fronts.join(', ')}${pages === 0 ? '' : `, and ${count(pages, 'page or picture', 'pages and pictures')} that it links to`}`;
+
+export const IS_BACK = {
+  name: 'the application works as before the failure',
+  doesNotProve:
+    'that the pages show the data, or anything about other pages than /: use `expect` to test that',
+};
+
+export const describeBack = (counts: Record<'services' | 'healthchecks' | 'pages', number>): string =>
+  `${count(counts.services, 'service')}, ${count(counts.healthchecks, 'health check')} and ${count(counts.pages, 'front page')}`;

@@ -34,7 +34,18 @@ function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boole
   return {
     services: [{ key: 'shop_web', thing: 'web', service, trouble: isPage ? undefined : trouble }],
     fronts: isPage
-      ? [{ key: 'shop_web:80', thing: 'web:80', service, trouble, address, pages, error: undefined }]
+      ? [
+          {
+            key: 'shop_web:80',
+            thing: 'web:80',
+            service,
+            trouble,
+            address,
+            status: 200,
+            pages,
+            error: undefined,
+          },
+        ]
       : [],
     silent: [],
   };

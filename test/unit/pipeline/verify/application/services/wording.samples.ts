@@ -49,4 +49,15 @@ export const samples: Samples<typeof found> = {
   ],
   'no-service-started': [{ isRestore: false }, { isRestore: true }],
   'no-http-port': [],
+  'service-not-back': [{ subject: 'worker' }],
+  'recovery-failed-already': [],
+  'port-not-back': [{ ...PORT, port: 8080 }],
+  'page-not-back': [
+    { ...PORT, port: 8080, before: 200, status: 500, error: 'connection refused' },
+    { ...PORT, port: 8080, before: 200, status: null },
+  ],
+  'health-not-back': [
+    { subject: 'web', output: 'no connection to the database' },
+    { subject: 'web', output: undefined },
+  ],
 };

@@ -1,0 +1,86 @@
+// Whatever worked before the failure of a backup job drill has to work after it.
+import { recoveryDeadline } from '../../../../drill/rto.ts';
+import type { Check } from '../../../../model/check.ts';
+import { type Finding, joinMessages } from '../../../../model/finding.ts';
+import { notChecked, observed } from '../../../../model/observation.ts';
+import { monotonic } from '../../../../support/clock.ts';
+import type { Session } from '../../../deploy/session.ts';
+import { portsOf } from '../../expect/proposal.ts';
+import { CLIENT_ERROR, type Probes, SERVER_ERROR } from './probes.ts';
+import type { Before } from './seen.ts';
+import { startDeadlines } from './start-deadlines.ts';
+import { type Visit, visitServices } from './visit.ts';
+import { describeBack, found, IS_BACK } from './wording.ts';
+import { isAnswer, type Working } from './working.ts';
+
+const asProbes = ({ service, isHealthy, ports }: Working): Probes => ({
+  ports: [...ports.keys()].filter((port) => ports.get(port) !== null || portsOf(service).includes(port)),
+  needsHealth: isHealthy,
+  failsFrom(port) {
+    const status = ports.get(port);
+    if (!isAnswer(status)) return undefined;
+    // A page that was found must be found again. One that asked for a login, or was absent, must only not fail.
+    return status < CLIENT_ERROR ? CLIENT_ERROR : SERVER_ERROR;
+  },
+});
+
+/** Waits until everything works again, and returns what does not. */
+export async function awaitBack(session: Session, working: readonly Working[]): Promise<Finding[]> {
+  const startedAt = monotonic();
+  const before = (): Before => 'works';
+  const deadlines = startDeadlines({ startedAt }, before);
+  const probes = new Map(working.map((one) => [one.service.fullName, asProbes(one)]));
+  const visits = await visitServices(
+    working.map(({ service }) => service),
+    // Whether they keep running is checked later, outside of the RTA.
+    { session, startedAt, before, deadlines, probes, answered: new Set(probes.keys()) },
+    { withPages: false, before, deadlines },
+  );
+  return working.flatMap((one, index) => (visits[index] ? listFaults(one, visits[index]) : []));
+}
+
+function listFaults(before: Working, { seen, container, health, fronts }: Visit): Finding[] {
+  const [{ thing: subject }, ...ports] = seen;
+  // This includes a service that has exited with code 0.
+  if (!container) return [found('service-not-back', { subject })];
+  const closed = asProbes(before).ports.flatMap((port) => {
+    const trouble = ports.find(({ thing }) => thing === `${subject}:${port}`)?.trouble;
+    return trouble ? found('port-not-back', { subject, port, error: trouble.error }) : [];
+  });
+  const failing = fronts.flatMap((front) => {
+    if (typeof front === 'string' || !front.trouble) return [];
+    const { address, status, error } = front;
+    const was = before.ports.get(address.port);
+    return isAnswer(was) ? found('page-not-back', { ...address, before: was, status, error }) : [];
+  });
+  const unhealthy = health?.trouble
+    ? [found('health-not-back', { subject, output: health.trouble.error })]
+    : [];
+  return [...closed, ...failing, ...unhealthy];
+}
+
+/** @param back returns what `awaitBack` has found @param hasWaited false if the services or the expectations were not back in time */
+export const worksAsBefore = (
+  working: readonly Working[],
+  back: () => Promise<readonly Finding[]>,
+  hasWaited: boolean,
+): Check => ({
+  kind: 'works-as-before',
+  ...IS_BACK,
+  ruleFiles: ['pipeline/verify/application/services/'],
+  required: true,
+  covers: [],
+  async observe() {
+    if (working.length === 0) return notChecked(found('no-service-started', { isRestore: false }));
+    if (!hasWaited && !recoveryDeadline(monotonic())) return notChecked(found('recovery-failed-already'));
+    const differences = await back();
+    const counts = {
+      services: working.length,
+      healthchecks: working.filter(({ isHealthy }) => isHealthy).length,
+      pages: working.flatMap(({ ports }) => [...ports.values()].filter(isAnswer)).length,
+    };
+    const detail = differences.length > 0 ? joinMessages(differences) : describeBack(counts);
+    const compared = Math.max(counts.services + counts.healthchecks + counts.pages, differences.length);
+    return observed({ compared, differences, detail });
+  },
+});
