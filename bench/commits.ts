@@ -1,5 +1,6 @@
 // Runs a drill as it is here and as it was at another commit, in turns, each from the command to the report. It fails if today's takes longer:
-// `AGAINST=<commit>` names the other one, `DRILL=<name>` another drill than total-loss, `ALLOWED=<ratio>` how much slower it may be.
+// `AGAINST=<commit>` names the other one, `DRILL=<name>` another built-in drill than total-loss, or one of user-drills.ts,
+// and `ALLOWED=<ratio>` how much slower it may be.
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { runProgram } from '../src/support/program/command.ts';
 import { PACKAGE } from '../src/support/project.ts';
 import { median, timed, turns } from './measure.ts';
 import { withCommit } from './other-commit.ts';
+import { USER_DRILLS } from './user-drills.ts';
 
 const { AGAINST, DRILL = 'total-loss', ALLOWED = '1.1' } = process.env;
 
@@ -27,6 +29,7 @@ interface Times {
 export async function commits(): Promise<void> {
   if (AGAINST === undefined) throw usage('expected a commit to compare with', 'Set AGAINST, e.g. to HEAD~1.');
   await withCommit(AGAINST, async (other, home) => {
+    await USER_DRILLS[DRILL]?.(join(home, 'project'));
     // The first run installs what each needs, and makes its images.
     for (const tree of [PACKAGE, other]) {
       console.log(`commits: a first run in ${tree}, which is not measured`);
@@ -58,8 +61,9 @@ export async function commits(): Promise<void> {
 async function run(tree: string, home: string): Promise<Times> {
   const reports = await mkdtemp(join(home, 'reports-'));
   const argv = [join(tree, 'src/cli/start.mjs'), 'run', DRILL, '--reports', reports];
+  const cwd = DRILL in USER_DRILLS ? join(home, 'project') : tree;
   const busyBefore = busySeconds();
-  const took = await timed(() => runProgram('node', argv, { cwd: tree }));
+  const took = await timed(() => runProgram('node', argv, { cwd }));
   const processor = busySeconds() - busyBefore;
   const report = JSON.parse(await readFile(join(reports, 'latest', DRILL, 'report.json'), 'utf8')) as Report;
   const election = report.checks.find(({ name }) => name === ELECTION)?.seconds ?? 0;
