@@ -1,11 +1,9 @@
-// What a drill changes in a stack. One more compose file is merged over the user's own, and holds every service back; what a compose file
+// What a drill changes in a stack. One more compose file is merged over the user's own; what a compose file
 // can't take away is changed in the deployed services. Each difference from the user's own swarm is reported.
 import type { ServiceSpec, TaskSpec } from '../../lab/engine/api.ts';
-import { startConstraint } from '../../lab/swarm/service/hold.ts';
 import type { ObjectFacts, ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { isPerTask } from '../../project/mounts/data.ts';
 import { textOf } from '../../project/compose/raw.ts';
-import type { AddedVolumes } from '../../project/drill-file/targets.ts';
 import { mountsDevice } from './devices.ts';
 import {
   manual,
@@ -26,10 +24,7 @@ export interface AdaptOptions {
   readonly leftOut: ReadonlySet<string>;
   /** By the full name of a service, constraints that no node of the drill can meet. */
   readonly dropped: ReadonlyMap<string, readonly string[]>;
-  readonly addedVolumes?: AddedVolumes | undefined;
   readonly reach?: Reach | undefined;
-  /** False if another compose file holds the services back. */
-  readonly holdsServices?: boolean;
 }
 
 export function adaptStack(stack: StackFacts, options: AdaptOptions) {
@@ -59,30 +54,18 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
         const full = startsEmpty ? { ...spec, Mode: { Replicated: { Replicas: replicas } } } : spec;
         return changes.reduce((changed, { edit }) => edit(changed), full);
       });
-    const added = [...(options.addedVolumes?.get(fullName) ?? [])].map(
-      ([volume, path]) => [volume.replace(`${stack.name}_`, ''), path] as const,
-    );
-    for (const [volume] of added) volumes[volume] = {};
-    const ofCluster = service.mounts.filter(
-      ({ isOfCluster, target }) => isOfCluster && !added.some(([, path]) => path === target),
-    );
+    const ofCluster = service.mounts.filter(({ isOfCluster }) => isOfCluster);
     if (ofCluster.length > 0 && !isLeftOut) {
       differences.push(`${name}: uses local volumes instead of cluster volumes`);
       requirements.push(...requiredBy('service', name, [manual('the CSI plugin of its cluster volumes')]));
     }
-    const mounted = [
-      ...added.map(([volume, path]) => `${volume}:${path}`),
-      ...ofCluster.map(({ source, target }) => (source === '' ? target : `${source}:${target}`)),
-    ];
+    const mounted = ofCluster.map(({ source, target }) => (source === '' ? target : `${source}:${target}`));
     services[name] = {
       // `docker save` loses digests; the right image was found before.
       ...((image.includes('@') || service.replaces !== undefined) && { image: image.split('@')[0] }),
       // In the short form: the long one needs a newer version of the file format.
       ...(mounted.length > 0 && { volumes: mounted }),
-      deploy: {
-        ...(startsEmpty && { replicas: 0 }),
-        ...(options.holdsServices !== false && { placement: { constraints: [startConstraint(fullName)] } }),
-      },
+      ...(startsEmpty && { deploy: { replicas: 0 } }),
     };
   }
   for (const volume of stack.volumes) {

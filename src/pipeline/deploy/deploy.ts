@@ -14,7 +14,7 @@ import { operatorCommand, step } from '../../support/trace.ts';
 import { execWithValues, redactValues } from '../backup/methods/stack/git-stack/values.ts';
 import { type AdaptOptions, adaptStack } from './adapt.ts';
 import { copyToNode, createBindSources } from './host-files.ts';
-import { asComposeFile } from './overlay.ts';
+import { asComposeFile, heldBack } from './overlay.ts';
 import { servicesOf, type Session } from './session.ts';
 
 /**
@@ -26,37 +26,28 @@ export async function deployStacks(session: Session): Promise<string[]> {
   const { swarm, ofProject = [], restoredFiles: restored = [] } = session;
   for (const stack of session.stacks) {
     await Promise.all(swarm.nodes.map((node) => createBindSources(node, stack, { ofProject, restored })));
-    await deployStack(session, stack);
+    await deployStack(session, stack, heldBack(stack, session.addedVolumes));
   }
   return describeStackChanges(session);
 }
 
-const optionsOf = ({ swarm, nodes, leftOut, addedVolumes, reach }: Session): AdaptOptions => ({
+const optionsOf = ({ swarm, nodes, leftOut, reach }: Session): AdaptOptions => ({
   ...swarm.kernel,
   dropped: nodes.dropped,
   leftOut,
-  addedVolumes,
   reach,
 });
 
 export const describeStackChanges = (session: Session): string[] =>
   session.stacks.flatMap((stack) => adaptStack(stack, optionsOf(session)).differences);
 
-/**
- * Deploys a stack with the changes that the lab needs.
- * @param ofRestore one more compose file, as data, which holds the services back and adds volumes. Default: the lab does that
- */
-export async function deployStack(session: Session, stack: StackFacts, ofRestore?: object): Promise<void> {
+/** Deploys a stack with the changes that the lab needs. @param held one more compose file, as `heldBack` returns it */
+export async function deployStack(session: Session, stack: StackFacts, held: object): Promise<void> {
   const { swarm, env } = session;
   const { name, files } = stack;
-  const { overlay, edits } = adaptStack(stack, {
-    ...optionsOf(session),
-    ...(ofRestore && { addedVolumes: undefined, holdsServices: false }),
-  });
+  const { overlay, edits } = adaptStack(stack, optionsOf(session));
   const overlays = Object.fromEntries(
-    [overlay, ofRestore ?? []]
-      .flat()
-      .map((one, index) => [`/run/swarm-drill/${name}-${index}.json`, asComposeFile(one)]),
+    [overlay, held].map((one, index) => [`/run/swarm-drill/${name}-${index}.json`, asComposeFile(one)]),
   );
   const manager = await swarm.manager();
   const [options] = await Promise.all([stackDeployOptions(manager), copyToNode(manager, stack, overlays)]);

@@ -3,6 +3,7 @@ import type { Start } from '../../databases/archiving.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { fieldsOf, textOf } from '../../project/compose/raw.ts';
 import { externalNetworksOf } from '../../pipeline/deploy/externals.ts';
+import { overlayOf } from '../../pipeline/deploy/overlay.ts';
 import { projectDeployment } from '../../pipeline/deploy/project/project-deployment.ts';
 import type { ComposeUp, Session } from '../../pipeline/deploy/session.ts';
 import { DrillError } from '../../support/errors.ts';
@@ -10,7 +11,7 @@ import { type RestoreRequest, stackOf } from '../plan/request.ts';
 import type { RestorePlan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
 import { createNetworks } from './networks.ts';
-import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
+import { notLoading, type RealDeployment } from './real-deployment.ts';
 
 export function realProjects(plan: RestorePlan, session: Session): RealDeployment {
   const { request, survey } = plan;

@@ -1,8 +1,7 @@
 // How services come to run on real machines. Nothing in the user's files is adapted to the machine.
 import type { Start } from '../../databases/archiving.ts';
-import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
+import type { ServiceFacts } from '../../project/compose/facts.ts';
 import type { ComposeUp, Deployment } from '../../pipeline/deploy/session.ts';
-import type { AddedVolumes } from '../../project/drill-file/targets.ts';
 import { earlyServices } from '../../project/drill-file/early-services.ts';
 import { allServices, type RestoreRequest } from '../plan/request.ts';
 import type { Survey } from '../plan/survey.ts';
@@ -32,25 +31,3 @@ export const notLoading = (request: RestoreRequest, { scope }: Survey): Set<stri
       .map(({ fullName }) => fullName)
       .filter((name) => !earlyServices(request).has(name) || !scope.replaced.has(name)),
   );
-
-/** Returns a compose file, as data, with the volumes that the restore fills and the user's files don't name. */
-export function overlayOf(
-  { services }: StackFacts,
-  added: AddedVolumes | undefined,
-  isWanted = (_volume: string) => true,
-) {
-  const mounts = services
-    .map(({ name, fullName }) => ({
-      name,
-      own: [...(added?.get(fullName) ?? [])].filter(([volume]) => isWanted(volume)),
-    }))
-    .filter(({ own }) => own.length > 0);
-  return {
-    services: Object.fromEntries(
-      mounts.map(({ name, own }) => [name, { volumes: own.map((pair) => pair.join(':')) }]),
-    ),
-    volumes: Object.fromEntries(
-      mounts.flatMap(({ own }) => own.map(([volume]) => [volume, { external: true }])),
-    ),
-  };
-}

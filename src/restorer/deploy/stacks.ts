@@ -1,10 +1,11 @@
 // Stacks on a swarm. A constraint holds each service back until a label of its node says that the data is there.
 import type { ServiceSpec } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
-import { holdInComposeFile, holdService, startLabel } from '../../lab/swarm/service/hold.ts';
+import type { ServiceFacts } from '../../project/compose/facts.ts';
+import { holdService, startLabel } from '../../lab/swarm/service/hold.ts';
 import { constrainServices, holdServices, releaseOn } from '../../pipeline/deploy/deploy.ts';
 import { createExternals } from '../../pipeline/deploy/externals.ts';
+import { heldBack } from '../../pipeline/deploy/overlay.ts';
 import { homeOf, servicesOf, type Session } from '../../pipeline/deploy/session.ts';
 import { withoutKnown } from '../../pipeline/restore/swarm/swarm-contents.ts';
 import { minutes } from '../../support/clock.ts';
@@ -20,7 +21,7 @@ import { holdingSidecars } from '../plan/request.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
 import type { RestorePlan } from '../plan/plan.ts';
 import { isDefined } from '../plan/survey.ts';
-import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
+import { notLoading, type RealDeployment } from './real-deployment.ts';
 import { isAlive } from '../../pipeline/deploy/containers.ts';
 
 /** A database may have a long `stop_grace_period`. */
@@ -40,7 +41,7 @@ export function realStacks(plan: RestorePlan, session: Session): RealDeployment 
       const lacking = values.filter(({ kind, name }) => !known[`${kind}s`].some((one) => one.name === name));
       await createExternals(swarm, withoutKnown(request.stacks, known), lacking);
       for (const stack of request.stacks)
-        await request.files.deployStack({ request, machine, stack }, heldBack(stack, session));
+        await request.files.deployStack({ request, machine, stack }, heldBack(stack, session.addedVolumes));
       return [];
     },
     describeChanges: async () => [],
@@ -77,15 +78,6 @@ export const tiedServices = (plan: RestorePlan): ServiceFacts[] =>
   servicesOf(holdingSidecars(plan.request)).filter(
     (one) => hasLocalData(plan, one.fullName) && membersFor(one, plan.placement.members).length > 1,
   );
-
-function heldBack(stack: StackFacts, { addedVolumes }: Session): object {
-  const { services, volumes } = overlayOf(stack, addedVolumes);
-  const held = stack.services.map(({ name, fullName }) => [
-    name,
-    { ...services[name], ...holdInComposeFile(fullName) },
-  ]);
-  return { version: stack.version, services: Object.fromEntries(held), volumes };
-}
 
 /** With `--only`, no stack is deployed: that would update the other services, too. */
 async function mountAdded({ request }: RestorePlan, { swarm }: Session): Promise<void> {

@@ -8,7 +8,7 @@ import { isOfHost } from '../../project/mounts/data.ts';
 import { commandLine, quoteForShell } from '../../support/program/shell.ts';
 import { TRANSIENT } from '../aside/layers.ts';
 import { optionsOf, readProgram, toArguments } from '../aside/move-data.ts';
-import { overlayOf } from '../deploy/real-deployment.ts';
+import { overlayOf } from '../../pipeline/deploy/overlay.ts';
 import { typedCompose, typedDeploy } from '../deploy/users-docker.ts';
 import type { Helper } from '../machine/helper.ts';
 import { type Attempt, type Cleared, stateDirectory } from '../machine/record.ts';

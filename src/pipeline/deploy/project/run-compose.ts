@@ -5,7 +5,6 @@ import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
 import { startTool } from '../../../lab/tool-container.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
-import { mapTexts } from '../../../project/compose/load-compose-files.ts';
 import type { Fields } from '../../../project/compose/raw.ts';
 import { toShellExports } from '../../backup/methods/stack/git-stack/values.ts';
 import { copyFiles } from '../host-files.ts';
@@ -24,8 +23,7 @@ export const writeComposeFile = (
   name = 'compose.yml',
 ): Promise<void> =>
   copyFiles(nodeOfProjects(swarm), [], {
-    // JSON is YAML. Compose would fill in variables once more.
-    [`${folderOf(stack)}/${name}`]: JSON.stringify(mapTexts(config, (text) => text.replaceAll('$', '$$$$'))),
+    [`${folderOf(stack)}/${name}`]: asComposeFile(config),
     [`${folderOf(stack)}/values.sh`]: toShellExports(stack.project?.values ?? {}),
   });
 

@@ -25,15 +25,13 @@ services:
 networks: { inner: { driver: overlay, driver_opts: { encrypted: "" } } }
 `;
 
-test('changes nothing but the start of the services where everything fits', async () => {
+test('changes nothing where everything fits', async () => {
   const { overlay, edits, differences } = await adapt(FITTING);
   expect(differences).toEqual([]);
   expect(edits.size).toBe(0);
   expect(overlay).toEqual({
     version: '3.1',
-    services: {
-      web: { deploy: { placement: { constraints: ['node.labels.drill.start.shop_web == yes'] } } },
-    },
+    services: { web: {} },
     volumes: {},
     networks: {},
   });
