@@ -16,6 +16,8 @@ export interface ComposeFiles {
   /** Whether the machines are known to have all that the files need: images, devices, plugins and the like. */
   readonly areProvidedFor: boolean;
   constraintsOf(service: ServiceFacts): readonly string[];
+  /** Returns the node that has to get the data of the service, if its constraints allow several. */
+  homeOf?(service: ServiceFacts): string | undefined;
   /** Runs `docker stack deploy`. @param overlay one more compose file, as data */
   deployStack(deployed: Deployed, overlay: object): Promise<void>;
   /** Runs `docker compose`. @throws DrillError `command-failed` */

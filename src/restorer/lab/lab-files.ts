@@ -14,6 +14,8 @@ export const filesInLab = (session: Session): ComposeFiles => ({
   hasLocalVolumes: true,
   areProvidedFor: true,
   constraintsOf: (service) => constraintsInLab(session, service),
+  // A global service is not pinned, and the checks look for its data on this node.
+  homeOf: ({ fullName }) => session.nodes.homes.get(fullName),
   deployStack: ({ stack }, overlay) => deployStack(session, stack, overlay),
   async compose({ stack }, words, overlay) {
     const output = await runCompose(session.swarm, stack, words, overlay);

@@ -83,6 +83,7 @@ export async function placeInSwarm(
       .flatMap((one) => one.services);
     const preferred = [
       before[fullName],
+      request.files.homeOf?.(service),
       ...sharing.map((other) => allowed.get(other)?.[0]?.name),
       ...running.filter((task) => task.service === fullName).map(({ node }) => byId.get(node)?.name),
     ].flatMap((name) => candidates.filter((machine) => machine.name === name));
