@@ -1,7 +1,5 @@
 // Runs `swarm-drill restore --replace-production` on the nodes of a lab, up to the start of the services. The drill has its own checks.
-import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { toDrillFile } from '../../drill/file-name.ts';
 import { describeStackChanges } from '../../pipeline/deploy/deploy.ts';
 import { deploymentOf } from '../../pipeline/deploy/deployment.ts';
@@ -13,6 +11,7 @@ import { startOthers } from '../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../pipeline/restore/restored-data.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { DrillError, labFailure } from '../../support/errors.ts';
+import { createPrivateFolder } from '../../support/private-folder.ts';
 import { step } from '../../support/trace.ts';
 import type { FillingOptions } from '../change/fill.ts';
 import type { FoundBackup } from '../found-backup.ts';
@@ -70,9 +69,11 @@ async function planInLab(
   found: FoundBackup,
   only: RestoreRequest['only'],
 ): Promise<RestorePlan> {
-  const stored = found.stored.filter(({ target }) => only?.has(target.name) ?? true);
+  const selected = only
+    ? { ...found, stored: found.stored.filter(({ target }) => only.has(target.name)) }
+    : found;
   const [plain, machines] = await Promise.all([
-    requestOf(toDrillFile(read.file).name, read, { ...found, stored }),
+    requestOf(toDrillFile(read.file).name, read, selected),
     openLabMachines(lab),
   ]);
   const request: RestoreRequest = {
@@ -110,7 +111,7 @@ const prepareFiles = (lab: Session, { externals }: FoundBackup): Promise<string[
 /** After a failure, the containers stay, so that the drill can collect their logs. */
 async function runSteps(plan: RestorePlan, options: FillingOptions): Promise<RestoredTargets> {
   // The rollback script is for the lab, and must not be found later.
-  await using reports = await mkdtempDisposable(join(tmpdir(), 'swarm-drill-rollback-'));
+  await using reports = await createPrivateFolder({ at: tmpdir() });
   const progress: RestoreProgress = { helpers: [] };
   try {
     const restored = await restoreTargets(plan, progress, { ...options, reports: reports.path });

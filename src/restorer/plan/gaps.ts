@@ -32,7 +32,13 @@ export type Gap = JudgedGap & {
   readonly fix: string;
 };
 
-export async function findGaps(request: RestoreRequest): Promise<Gap[]> {
+const gapsOfBackups = new WeakMap<RestoreRequest['found'], Promise<Gap[]>>();
+
+/** Searches each backup once: a drill needs the result for its forecast, and again for its plan. */
+export const findGaps = (request: RestoreRequest): Promise<Gap[]> =>
+  gapsOfBackups.getOrInsertComputed(request.found, () => searchGaps(request));
+
+async function searchGaps(request: RestoreRequest): Promise<Gap[]> {
   const { missingEntries, unused = [] } = request.found;
   const searched = await Promise.all(
     request.stacks.flatMap((stack) => {

@@ -43,6 +43,9 @@ export interface RestoreRequest extends ReadDrill {
 export const isSelected = ({ only }: RestoreRequest, target: Target): boolean =>
   !only || !isFromBackup(target) || only.has(target.name);
 
+/** Finding them reads scripts from the backup. A drill needs them for its forecast, and again for its plan. */
+const sidecarsOfBackups = new WeakMap<FoundBackup, Promise<RestoreRequest['sidecars']>>();
+
 /** Returns the request of a plain restore, for a backup that was already found. */
 export const requestOf = async (
   name: string,
@@ -56,7 +59,7 @@ export const requestOf = async (
   files: AS_WRITTEN,
   acceptsTestValues: false,
   needed: await listNeeded(read, found, reports),
-  sidecars: await findSidecars(read, found),
+  sidecars: await sidecarsOfBackups.getOrInsertComputed(found, () => findSidecars(read, found)),
   setsAside: false,
 });
 
