@@ -80,8 +80,9 @@ const bySwarmDrill = (read: ReadDrill): Restorer => ({
   },
 });
 
-/** `swarm-drill restore` needs an application. A dump alone is loaded into a server that the drill has made up. */
-const isRestorable = (read: ReadDrill): boolean => read.stacks.length > 0 && !hasNoApplication(read);
+/** `swarm-drill restore` needs an application, and runs no runbook. A dump alone is loaded into a server that the drill has made up. */
+export const isRestorable = (read: ReadDrill): boolean =>
+  !read.runbook && read.stacks.length > 0 && !hasNoApplication(read);
 
 const byRunbook = (
   { stacks, knownStacks, drill, base, env }: ReadDrill,

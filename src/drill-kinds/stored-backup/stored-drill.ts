@@ -27,7 +27,7 @@ import { checkNumbers } from '../../project/drill-file/unclear-numbers.ts';
 import { findBackup, findOptionsOf, listBackups, readExternals } from '../../restorer/find-backup.ts';
 import type { FoundBackup } from '../../restorer/found-backup.ts';
 import { prepareSwarm, restoreBackup } from '../../restorer/restore-backup.ts';
-import { restorerOf } from '../../restorer/restorer.ts';
+import { isRestorable, restorerOf } from '../../restorer/restorer.ts';
 import { monotonic } from '../../support/clock.ts';
 import { DrillError } from '../../support/errors.ts';
 import { reportFact } from '../../support/trace.ts';
@@ -57,7 +57,7 @@ export async function declareStoredDrill(file: string, written: BackupDrill): Pr
     kind: 'stored-backup',
     ...describeConditions(read),
     ...describePlan(read),
-    ...(isUpgrade(read) && { upgrade }),
+    ...(isUpgrade(read) ? { upgrade } : isRestorable(read) && { isRestorable: true }),
     scope: scopeOf(written),
 
     // Before any node starts.
@@ -192,12 +192,10 @@ export function readOf(drill: Drill): ReadDrill | undefined {
 }
 
 /** Returns the properties of the plan that don't depend on the contents of the backup. */
-const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
+const describePlan = ({ stacks, targets }: ReadDrill) => ({
   failure: STORED_BACKUP,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
-  ...(hasNoApplication({ stacks })
-    ? { hasNoApplication: true as const, hasFilesInBackup: true as const }
-    : !runbook && !isUpgrade({ stacks }) && stacks.length > 0 && { isRestorable: true as const }),
+  ...(hasNoApplication({ stacks }) && { hasNoApplication: true as const, hasFilesInBackup: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
 });
 
