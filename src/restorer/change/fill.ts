@@ -13,6 +13,7 @@ import { runScript } from '../machine/run-script.ts';
 import type { Place } from '../plan/places.ts';
 import type { MachinePlan, RestorePlan } from '../plan/plan.ts';
 import { createPlaces } from './create-places.ts';
+import { copyProjectFiles } from './project-files.ts';
 import { type Destination, restoreFiles } from './restore-files.ts';
 
 export type FillingOptions = Pick<RestoreOptions, 'limit' | 'onArtifact' | 'hasDigests' | 'checksAtRest'>;
@@ -38,7 +39,9 @@ export async function fill(
   // The backup may bring these, also as files.
   const isInner = ({ source, role }: Place): boolean =>
     role === 'other' && targets.some((outer) => source !== outer.source && isWithin(source, outer.source));
-  await create((place) => !isInner(place));
+  const remarks: string[] = [];
+  const onRemark = (remark: string): void => void remarks.push(remark);
+  await copyProjectFiles(plan, () => create((place) => !isInner(place)), onRemark);
   await Promise.all([
     ...plan.machines.map((one) => reachDirectly(one, swarm)),
     ...destinations.map(({ helper, seen }) =>
@@ -49,8 +52,6 @@ export async function fill(
     ),
   ]);
 
-  const remarks: string[] = [];
-  const onRemark = (remark: string): void => void remarks.push(remark);
   const restored = await restoreData(session, request.found, {
     ...options,
     restoreFiles: (one) => restoreFiles({ request, session, destinations, onRemark }, one),

@@ -3,7 +3,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { listLocalPaths } from '../../pipeline/plan/machine-needs.ts';
 import type { ReadDrill } from '../../pipeline/plan/read-drill.ts';
-import { findTemplatedFiles } from '../../project/compose/project/project-files.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import { findReferencedFiles } from '../../project/compose/project/project-files.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import type { FoundBackup } from '../found-backup.ts';
 
@@ -21,19 +22,21 @@ export async function listNeeded(read: ReadDrill, found: FoundBackup, reports: s
     PACKAGE,
     resolve(reports),
     ...optional.filter((path) => existsSync(path)),
-    ...stacks.flatMap(({ files, envFiles, secrets, configs }) => [
-      ...files,
-      ...envFiles,
-      ...[...secrets, ...configs].flatMap(({ file }) => file ?? []),
-    ]),
-    ...(
-      await Promise.all(
-        stacks.map(async ({ project, files }) => (project ? findTemplatedFiles(files, read.env) : [])),
-      )
-    ).flat(),
+    ...(await Promise.all(stacks.map((stack) => listOwnFiles(stack, read.env)))).flat(),
     ...(await listLocalPaths(read.drill, read.base)),
     ...read.images.flatMap(({ archives = [] }) => archives),
     ...found.ofProject.map(({ path }) => path),
   ];
   return [...new Set(all.flatMap((path) => (existsSync(path) ? [path, realpathSync(path)] : path)))];
 }
+
+/** Returns the files that Docker reads to deploy it: compose files, env files, and the files of secrets and configs. */
+export const listOwnFiles = async (
+  { files, envFiles, secrets, configs, project }: StackFacts,
+  env: ReadDrill['env'],
+): Promise<string[]> => [
+  ...files,
+  ...envFiles,
+  ...(project ? await findReferencedFiles(files, env) : []),
+  ...[...secrets, ...configs].flatMap(({ file }) => file ?? []),
+];

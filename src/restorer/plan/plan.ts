@@ -26,7 +26,7 @@ import { judgeDisks, judgePorts } from './room.ts';
 import { note, ok, type Row, type Section, stop } from './row.ts';
 import { startedServices, waitingServices } from './services.ts';
 import { type SeenMachine, type Survey, takeSurvey } from './survey.ts';
-import { judgeProjectFiles } from './project-files.ts';
+import { describeCopies, filesToCopy, judgeProjectFiles } from './project-files.ts';
 
 export interface MachinePlan {
   readonly machine: Machine;
@@ -105,6 +105,7 @@ export async function makePlan(
       rows: [
         ...ofRequest,
         ...judgeProjectFiles(request, places, first),
+        ...describeCopies(request, await filesToCopy(request, first)),
         ...(await judgeUse(request, survey, placement)),
         ...judgeOtherDatabases(request, otherDatabases),
         ...describeArchiving({ request, survey, archiving }),

@@ -161,12 +161,35 @@ docker service create --quiet --no-resolve-image --init --name shop_db python:3.
   test('restores over ssh, with the files of the project, and takes its tools away again', async () => {
     const far = await hoster.rent('far', 11);
     const before = await machine.root.ok(INVENTORY);
-    const said = await machine.root.ok(`${RESTORE} --yes --engine ssh://ann@far`);
+    const restore = `${RESTORE} --engine ssh://ann@far`;
+    await machine.root.ok(`cd /srv/shop; install -m 600 production.env .env
+mkdir -m 700 secrets; echo key >secrets/key
+echo '{ services: { web: { secrets: [key] } }, secrets: { key: { file: secrets/key } } }' >compose.override.yml`);
+    expect(await machine.root.ok(`${restore} --dry-run`)).toMatch(
+      /will be copied to the machine[^]*\/srv\/shop\/\.env/,
+    );
+    await far.ann.ok('[ ! -e /srv/shop ]');
+    const said = await machine.root.ok(`${restore} --yes`);
     await requireShop(far);
     expect(await far.ann.ok('docker exec shop-web-1 cat /web.conf')).toBe('of the project');
     expect(await far.ann.ok(INVENTORY)).not.toContain('swarm-drill');
     await machine.root.ok(commandsAfter(said, 'Start the services that wait'));
     expect(await far.ann.ok('docker ps')).toContain('shop-backup-1');
     expect(await machine.root.ok(`${INVENTORY}; [ ! -e /srv/shop/key.txt ]`)).toBe(before);
+
+    expect(await far.ann.ok('cd /srv/shop; stat --format="%U %a" .env secrets')).toBe('ann 600\nann 700');
+    expect(await far.ann.ok('cd /srv/shop; docker compose ps')).toContain('shop-web-1');
+    expect(
+      await far.ann.ok(
+        'cd /srv/shop; docker compose up --detach --force-recreate web; docker compose exec -T web cat /run/secrets/key',
+      ),
+    ).toMatch(/^key$/m);
+    await requireShop(far);
+
+    await far.ann.ok('echo "# of the server" >>/srv/shop/compose.yml');
+    expect(await machine.root.ok(`${restore} --yes --set-aside`)).toContain(
+      '/srv/shop/compose.yml already exists on far',
+    );
+    expect(await far.ann.ok('tail -n 1 /srv/shop/compose.yml')).toBe('# of the server');
   });
 });

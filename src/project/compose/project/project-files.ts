@@ -116,47 +116,52 @@ const pathsIn = ({ file }: WrittenFile, entries: readonly unknown[]): string[] =
     .filter((path) => path !== '' && !path.includes('$'))
     .map((path) => resolve(dirname(file), path));
 
-/** Returns the included files and env files whose path has a variable, such as `.env.${STAGE}`. @param env the values of the drill file */
-export async function findTemplatedFiles(
-  files: readonly string[],
-  env: Readonly<Record<string, string>>,
-): Promise<string[]> {
-  return fillInPaths(await readWritten(files), env, (one) => [
+/**
+ * Returns the existing files that these compose files refer to: included and extended ones, env files and label files. A path may have a
+ * variable, such as `.env.${STAGE}`.
+ * @param env the values of the drill file
+ */
+export async function findReferencedFiles(files: readonly string[], env: Values): Promise<string[]> {
+  const paths = await resolvePaths(await readWritten(files), env, (one) => [
     ...referencedBy(one),
-    ...servicesIn(one).flatMap(({ env_file }) => env_file),
+    ...envEntriesOf(one),
   ]);
+  return paths.filter(existsSync);
 }
 
-/** Returns those paths of the entries that have a variable, with its value. */
-async function fillInPaths(
+/** Returns the absolute paths of the entries, with the values of their variables. */
+async function resolvePaths(
   written: readonly WrittenFile[],
   env: Values,
   entriesOf: (written: WrittenFile) => unknown[],
 ): Promise<string[]> {
+  const plain = written.flatMap((one) => pathsIn(one, entriesOf(one)));
   const templated = written.flatMap((one) =>
     writtenPaths(entriesOf(one))
       .filter((path) => path.includes('$'))
       .map((path) => ({ path, base: dirname(one.file) })),
   );
-  if (templated.length === 0) return [];
+  if (templated.length === 0) return plain;
   const folder = dirname(written[0]?.file ?? '');
   const values = await readDotenv(join(folder, '.env'), folder).catch(() => ({}));
-  return templated.map(({ path, base }) => resolve(base, interpolate(path, { ...values, ...env }).text));
+  return [
+    ...plain,
+    ...templated.map(({ path, base }) => resolve(base, interpolate(path, { ...values, ...env }).text)),
+  ];
 }
+
+const envEntriesOf = (written: WrittenFile): unknown[] => [
+  ...servicesIn(written).flatMap(({ env_file, label_file }) => [env_file, label_file].flat()),
+  // An included project has its own `.env`.
+  ...listOf(fieldsOf(written.tree?.value).include).flatMap((entry) => {
+    const { env_file, project_directory = dirname(writtenPaths([entry])[0] ?? '') } = fieldsOf(entry);
+    return env_file ?? join(textOf(project_directory), '.env');
+  }),
+];
 
 /** Compose reads env files whole, so call this before it. @throws DrillError `usage` for one that is too large */
 export async function requireEnvSizes(written: readonly WrittenFile[], env: Values): Promise<void> {
-  const includes = (one: WrittenFile) => listOf(fieldsOf(one.tree?.value).include);
-  const entriesOf = (one: WrittenFile): unknown[] => [
-    ...servicesIn(one).flatMap(({ env_file, label_file }) => [env_file, label_file].flat()),
-    // An included project has its own `.env`.
-    ...includes(one).flatMap((entry) => {
-      const { env_file, project_directory = dirname(writtenPaths([entry])[0] ?? '') } = fieldsOf(entry);
-      return env_file ?? join(textOf(project_directory), '.env');
-    }),
-  ];
-  const plain = written.flatMap((one) => pathsIn(one, entriesOf(one)));
-  for (const file of [...plain, ...(await fillInPaths(written, env, entriesOf))]) requireEnvSize(file);
+  for (const file of await resolvePaths(written, env, envEntriesOf)) requireEnvSize(file);
 }
 
 /** Returns the files with variables that are there: `.env`, and those of services. */
