@@ -8,9 +8,11 @@ import { stringify } from 'yaml';
 import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile, readOf } from '../../src/drill-kinds/backup-drill.ts';
 import { hereOf, type StackFacts } from '../../src/project/compose/facts.ts';
-import { askForBackup } from '../../src/sources/asked.ts';
+import type { Overrides } from '../../src/project/drill-file/overrides.ts';
+import { loadDrills } from '../../src/runner/select/drill-files.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { needs } from '../support/needs.ts';
+import { MAIN } from '../support/program.ts';
 
 const OF_THIS_MACHINE = 'only-this-machine-has-it';
 const web = { image: 'web:1', volumes: ['./data:/data'] };
@@ -24,10 +26,7 @@ beforeEach(async () => {
     'bk/opt/shop/data/a.txt': 'a',
   });
 });
-afterEach(async () => {
-  askForBackup(undefined);
-  await rm(home, { recursive: true });
-});
+afterEach(() => rm(home, { recursive: true }));
 
 async function write(files: Record<string, string | object>, folder = ''): Promise<void> {
   for (const [name, content] of Object.entries(files)) {
@@ -36,7 +35,7 @@ async function write(files: Record<string, string | object>, folder = ''): Promi
   }
 }
 
-async function load(files: Record<string, string | object>, fields: object = {}) {
+async function load(files: Record<string, string | object>, fields: object = {}, overrides: Overrides = {}) {
   await write(files, 'bk/opt/shop');
   await write({
     'drills/shop.drill.yml': {
@@ -46,7 +45,7 @@ async function load(files: Record<string, string | object>, fields: object = {})
       ...fields,
     },
   });
-  return loadDrillFile(join(home, 'drills/shop.drill.yml'));
+  return loadDrillFile(join(home, 'drills/shop.drill.yml'), overrides);
 }
 
 const read = async (...given: Parameters<typeof load>) =>
@@ -138,8 +137,43 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
     }
     const fields = { compose: 'backup:/shop/compose.yml', from: { archives: '../tars' } };
     expect((await read({}, fields)).services[0]?.image).toBe('web:new');
-    askForBackup('2026-01-10');
-    expect((await read({}, fields)).services[0]?.image).toBe('web:old');
+    const at = '2026-01-10';
+    expect((await read({}, fields, { at })).services[0]?.image).toBe('web:old');
+
+    const definition = JSON.stringify({ ...fields, restore: { './data': { files: '/shop/data' } } });
+    const text = `import { backupDrill } from 'swarm-drill';\nexport default backupDrill(${definition});`;
+    await write({ 'drills/old.drill.ts': text, 'drills/new.drill.ts': text });
+    const imagesOf = async (name: string, overrides: Overrides) =>
+      (await loadDrills({ name, file: join(home, `drills/${name}.drill.ts`) }, overrides))[0]?.plan.images;
+    expect(await Promise.all([imagesOf('old', { at }), imagesOf('new', {})])).toEqual([
+      expect.arrayContaining([expect.objectContaining({ name: 'web:old' })]),
+      expect.arrayContaining([expect.objectContaining({ name: 'web:new' })]),
+    ]);
+  });
+
+  test('are looked up with --at before `watch` opens a lab for their images', async () => {
+    await load({ 'compose.yml': { services: { web } } });
+    const { exitCode, stderr } = await execa(
+      process.execPath,
+      [MAIN, 'watch', 'shop', '--at', '2001-01-01'],
+      {
+        cwd: home,
+        env: { DOCKER_HOST: `unix://${home}/missing.sock` },
+        reject: false,
+      },
+    );
+    expect({ exitCode, stderr }).toEqual({
+      exitCode: 64,
+      stderr: expect.stringContaining('--at 2001-01-01'),
+    });
+  });
+
+  test('get the image that --image names, for which no substitute may be used', async () => {
+    const files = { 'compose.yml': { services: { web } } };
+    const { plan } = await load(files, {}, { images: { web: 'web:2' } });
+    expect(plan).toMatchObject({ upgrade: [{ from: 'web:1', to: 'web:2' }] });
+    expect(plan.images).toContainEqual(expect.objectContaining({ name: 'web:2', isExact: true }));
+    expect((await load(files)).plan).not.toHaveProperty('upgrade');
   });
 
   test.for([

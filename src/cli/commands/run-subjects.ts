@@ -1,6 +1,6 @@
 // What the arguments of `run` name: drills, dumps that have no drill file, or an upgrade rehearsal.
 import type { Drill } from '../../drill/plan.ts';
-import { askForImageOfDumps, type OtherImages } from '../../sources/asked.ts';
+import type { OtherImages } from '../../project/drill-file/overrides.ts';
 import { isDumpPath, listDrillNames } from '../../runner/select/drill-files.ts';
 import { usage } from '../../support/errors.ts';
 
@@ -36,13 +36,13 @@ export async function readSubjects(words: readonly string[], { image = [], ...op
       'Pass only the dump, and one --image, such as `--image postgres:18`.',
     );
   const { writeDumpDrills } = await import('../../runner/select/given-dumps.ts');
-  const ofDumps = image[0]?.replace(/^db=/, '');
-  askForImageOfDumps(ofDumps);
-  const files = await writeDumpDrills(paths, listDrillNames(), { ...options, image: ofDumps });
+  const dumpImage = image[0]?.replace(/^db=/, '');
+  const files = await writeDumpDrills(paths, listDrillNames(), { ...options, image: dumpImage });
   return {
     names,
     files,
     images: undefined,
+    dumpImage,
     dumps: Object.fromEntries(files.map((one) => [one.name, one.words])),
   };
 }

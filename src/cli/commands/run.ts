@@ -29,7 +29,6 @@ import {
 } from './options.ts';
 import { readSubjects, requireRehearsable } from './run-subjects.ts';
 import { warnOfNoDrills } from './run-nothing.ts';
-import { askForBackup, askForImages } from '../../sources/asked.ts';
 
 interface Options extends Omit<RunRequest, 'reports'> {
   readonly reports?: string;
@@ -158,10 +157,11 @@ export const runSubcommand = new Command('run')
         repository: process.cwd(),
       });
     }
-    askForBackup(request.at);
-    const { names, files, ...ofSubjects } = await readSubjects(words, { ...options, reports });
-    askForImages(ofSubjects.images);
-    const selection = await select({ names, files, tags, passWithNoDrills, lastFailed, shard, reports });
+    const { names, files, dumpImage, ...ofSubjects } = await readSubjects(words, { ...options, reports });
+    const selection = await select(
+      { names, files, tags, passWithNoDrills, lastFailed, shard, reports },
+      { at: request.at, images: ofSubjects.images, dumpImage },
+    );
     if (selection.drills.length === 0) return warnOfNoDrills(tags);
     if (ofSubjects.images)
       requireRehearsable(selection.drills, {

@@ -27,11 +27,9 @@ import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
 import { type ManagerOptions, withManager } from '../commands/swarm/swarm-manager.ts';
 import { requirePurpose, requireYes } from './ask.ts';
 import { toShellExports } from '../../pipeline/backup/methods/stack/git-stack/values.ts';
-import { askForBackup } from '../../sources/asked.ts';
 
 export interface RestoreOptions extends Omit<ManagerOptions, 'node'>, Selection {
   readonly node?: readonly string[];
-  readonly at?: string;
   readonly dryRun?: true;
   readonly yes?: true;
   readonly setAside?: true;
@@ -49,7 +47,6 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
   endChildrenWithThisProcess();
   // V8 counts the bytes that pass through against a small heap: it would search all of that after each 15 MB of a dump.
   setFlagsFromString('--heap-growing-percent=300');
-  askForBackup(at);
   const drills = await selectToRestore(names, options);
   if (options.printEnv)
     return void process.stdout.write(

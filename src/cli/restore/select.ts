@@ -7,6 +7,7 @@ import { quoteNames } from '../../support/quote-names.ts';
 
 export interface Selection {
   readonly all?: true;
+  readonly at?: string;
   readonly only?: readonly string[];
   readonly printEnv?: true;
 }
@@ -14,7 +15,7 @@ export interface Selection {
 /** @throws DrillError `usage`, also for a drill file with a mistake: `--all` must not leave a project out */
 export async function selectToRestore(
   names: readonly string[],
-  { all, only, printEnv }: Selection,
+  { all, at, only, printEnv }: Selection,
 ): Promise<Drill[]> {
   if (all && names.length > 0)
     throw usage('--all cannot be combined with drill names', 'Pass either --all or the names of drills.');
@@ -25,7 +26,7 @@ export async function selectToRestore(
       `${only ? '--only' : '--print-env'} needs exactly one drill`,
       'Run the command once for each drill.',
     );
-  const drills = await selectDrills(names);
+  const drills = await selectDrills(names, { at });
   const mistake = drills.find((drill) => drill.mistake)?.mistake;
   if (mistake) throw mistake;
   const job = drills.find(({ plan }) => plan.kind === 'backup-job');

@@ -10,13 +10,18 @@ import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { asWritten } from '../../project/compose/names.ts';
 import { mountedBy } from '../../project/drill-file/early-services.ts';
 import { emptyMount } from '../../pipeline/deploy/empty-mount.ts';
-import { type Session, volumeOf } from '../../pipeline/deploy/session.ts';
+import { volumeOf } from '../../pipeline/deploy/session.ts';
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { findService } from '../../project/mounts/lookup.ts';
 import type { Artifacts } from '../../pipeline/restore/restored-data.ts';
 import { databaseTarget, type DatabaseTarget } from '../../pipeline/verify/baseline/stack/stack-database.ts';
 import { type RestoredPart, withDistinctNames } from './stored-names.ts';
-import { isStoredPart, type RestoreSession, type UnwrappedPart } from './stored-part.ts';
+import {
+  isStoredPart,
+  type RestoreSession,
+  type ScenarioSession,
+  type UnwrappedPart,
+} from './stored-part.ts';
 import { WrappedParts } from './stored-wrapped.ts';
 
 export interface RestoresInto<Target> {
@@ -40,7 +45,7 @@ interface Resolved {
 }
 
 /** @throws DrillError `usage` for an unknown name; a finding for a part that the backup lacks */
-export async function resolveData(session: Session, data: StackData): Promise<Resolved> {
+export async function resolveData(session: ScenarioSession, data: StackData): Promise<Resolved> {
   const { swarm, stacks } = session;
   const volumes = Object.entries(data.volumes ?? {}).map(([name, from]) => ({
     volume: volumeOf(session, name),
@@ -52,8 +57,8 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
     from,
   }));
   const stored = await Promise.all([
-    ...volumes.flatMap(({ volume, from }) => (isStoredPart(from) ? from.findFor(volume.name, stacks) : [])),
-    ...servers.flatMap(({ service, from }) => (isStoredPart(from) ? from.findFor(service, stacks) : [])),
+    ...volumes.flatMap(({ volume, from }) => (isStoredPart(from) ? from.findFor(volume.name, session) : [])),
+    ...servers.flatMap(({ service, from }) => (isStoredPart(from) ? from.findFor(service, session) : [])),
   ]);
   for (const { target } of stored) if (target.kind === 'files') hideNamesIn(target.source);
   // A server that has started too early has to initialise its data directory again.
@@ -108,11 +113,11 @@ const STAGING_VOLUME = 'drill-backup';
  * a volume.
  */
 export async function findForRunbook(
-  { stacks }: Session,
+  session: ScenarioSession,
   path: string,
   part: UnwrappedPart<unknown>,
 ): Promise<StoredTarget> {
-  return placedAt(path, await part.findFor(STAGING_VOLUME, stacks));
+  return placedAt(path, await part.findFor(STAGING_VOLUME, session));
 }
 
 function placedAt<T extends StoredTarget>(path: string, found: T): T {
@@ -122,7 +127,7 @@ function placedAt<T extends StoredTarget>(path: string, found: T): T {
 
 /** Restores the artifact of a volume to a directory of the first manager. @returns the stored parts that it wraps */
 export async function putOnManager(
-  session: Session,
+  session: ScenarioSession,
   path: string,
   artifact: RestoresInto<Volume>,
   drillFile: string,

@@ -11,7 +11,6 @@ import type { StoredKind } from '../../project/drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { dumpTarget, filesTarget, newStoredPart, type UnwrappedPart } from './stored-part.ts';
 import type { DatabaseTarget } from '../../pipeline/verify/baseline/stack/stack-database.ts';
-import { askedBackup } from '../../sources/asked.ts';
 
 /** The fields of `from` in a drill file: `{ restic: 's3:https://s3.example/backup', env: '../ops/backup.env' }`. */
 export type StoredBackupSource = z.input<typeof StoreSource>;
@@ -59,10 +58,9 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   /** The directories that the drill restores. The age of a backup without a date is judged by all of them together. */
   const restored: { readonly from: StoreSource; readonly path: string }[] = [];
   const known = new Map<string, Promise<StoredTarget[]>>();
-  const find = async <T extends StoredKind>(target: T): Promise<StoredTarget<T>> => {
+  const find = async <T extends StoredKind>(target: T, at: string | undefined): Promise<StoredTarget<T>> => {
     const key = JSON.stringify([target.kind, target.name, target.path, 'roles' in target && target.roles]);
-    const finding =
-      known.get(key) ?? findStored([target], { base, rpo: undefined, at: askedBackup(), open, restored });
+    const finding = known.get(key) ?? findStored([target], { base, rpo: undefined, at, open, restored });
     known.set(key, finding);
     const [one] = (await finding) as [StoredTarget];
     return { ...one, target };
@@ -71,16 +69,16 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
     files(path, options = {}) {
       restored.push({ from, path });
       const refusal = (): Error => misplaced(`files('${path}')`, 'volume');
-      return newStoredPart(path, refusal, async (volume, stacks) => {
+      return newStoredPart(path, refusal, async (volume, { stacks, at }) => {
         if (typeof volume !== 'string') throw refusal();
-        return find(filesTarget(volume, { ...options, path, from }, stacks));
+        return find(filesTarget(volume, { ...options, path, from }, stacks), at);
       });
     },
     dump(path, options = {}) {
       const refusal = (): Error => misplaced(`dump('${path}')`, 'database');
-      return newStoredPart(path, refusal, async (service, stacks) => {
+      return newStoredPart(path, refusal, async (service, { stacks, at }) => {
         if (typeof service === 'string') throw refusal();
-        return find(dumpTarget(service, { ...options, path, from }, stacks));
+        return find(dumpTarget(service, { ...options, path, from }, stacks), at);
       });
     },
   };

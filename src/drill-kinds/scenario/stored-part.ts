@@ -9,6 +9,7 @@ import { usage } from '../../support/errors.ts';
 import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { asWritten } from '../../project/compose/names.ts';
 import type { DumpTarget, FilesTarget } from '../../project/drill-file/targets.ts';
+import type { Session } from '../../pipeline/deploy/session.ts';
 import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import { usersOf } from '../../project/mounts/lookup.ts';
 import { openStoredDump } from '../../pipeline/restore/load-dumps.ts';
@@ -17,7 +18,15 @@ import { type DatabaseTarget, noSqlServer } from '../../pipeline/verify/baseline
 /** The full name of a volume, the path of a bind mount, or a database service. */
 export type Destination = string | ServiceFacts;
 
-export type FindPart = (destination: Destination, stacks: readonly StackFacts[]) => Promise<StoredTarget>;
+export interface ScenarioSession extends Session {
+  /** `--at` of the run. Default: the newest backup. */
+  readonly at: string | undefined;
+}
+
+export type FindPart = (
+  destination: Destination,
+  session: Pick<ScenarioSession, 'stacks' | 'at'>,
+) => Promise<StoredTarget>;
 
 /** The restore of a stack that is in progress. */
 export interface RestoreSession {

@@ -14,15 +14,15 @@ import type { DatabaseTarget } from '../../pipeline/verify/baseline/stack/stack-
 import { requireArrived } from './stored-arrival.ts';
 import { recordArtifacts } from './stored-artifacts.ts';
 import { listParts, type RestoredPart } from './stored-names.ts';
-import { findNewAccounts, type FindPart, type RestoreSession } from './stored-part.ts';
+import { findNewAccounts, type FindPart, type RestoreSession, type ScenarioSession } from './stored-part.ts';
 
 export class WrappedParts implements RestoreSession {
   /** The parts that have arrived so far. They get the same checks as any other. */
   readonly restored: RestoredPart[] = [];
-  readonly #session: Session;
+  readonly #session: ScenarioSession;
   readonly #drillFile: string;
 
-  constructor(session: Session, drillFile: string) {
+  constructor(session: ScenarioSession, drillFile: string) {
     this.#session = session;
     this.#drillFile = drillFile;
   }
@@ -31,7 +31,10 @@ export class WrappedParts implements RestoreSession {
   async restorePart(find: FindPart, into: Volume | DatabaseTarget): Promise<void> {
     const session = this.#session;
     const { stacks } = session;
-    const one = await find('node' in into ? into.name : findService(into.service, stacks, 'service'), stacks);
+    const one = await find(
+      'node' in into ? into.name : findService(into.service, stacks, 'service'),
+      session,
+    );
     const stored = [one];
     const data = await recordArtifacts(stored, async (onArtifact) => ({
       entries: new Map([[one.target.name, await restoreOne(session, withRecord(one, onArtifact))]]),

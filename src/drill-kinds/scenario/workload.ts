@@ -7,7 +7,6 @@ import { DEFAULT_LIMIT, patientLimit } from '../../drill/rto.ts';
 import { registerWorkload } from '../../drill/workload-defaults.ts';
 import type { Volume } from '../../lab/containers/volume.ts';
 import type { ImageRecipe, NamedImage } from '../../lab/lab.ts';
-import { askedBackup } from '../../sources/asked.ts';
 import { monotonic } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { readText } from '../../support/read-text.ts';
@@ -53,7 +52,7 @@ import {
 import { recordArtifacts, reportArtifact } from './stored-artifacts.ts';
 import { addStoredChecks } from './stored-checks.ts';
 import { joinParts, type RestoredPart, type RestoredParts } from './stored-names.ts';
-import { findNewAccounts, isStoredPart } from './stored-part.ts';
+import { findNewAccounts, isStoredPart, type ScenarioSession } from './stored-part.ts';
 import { WrappedParts } from './stored-wrapped.ts';
 
 /** The fields of a drill file about the stacks, and commands that write and read the drill's own records. */
@@ -276,11 +275,12 @@ export class StackWorkload {
   }
 
   /** @param stored the restored parts. Their bind mounts get no files from the project */
-  #sessionOn(swarm: Swarm, stored: readonly StoredTarget[] = []): Session {
+  #sessionOn(swarm: Swarm, stored: readonly StoredTarget[] = []): ScenarioSession {
     const sources = stored.flatMap(({ target }) => (target.kind === 'files' ? target.source : []));
     return {
       ...this.#stacks,
       swarm,
+      at: currentRun()?.options.at,
       ofProject: this.#ofProject.filter(({ path }) => !sources.includes(path)),
       restoredFiles: stored.flatMap(({ target, mounted }) => (mounted ? target.name : [])),
     };
@@ -294,7 +294,7 @@ export class StackWorkload {
   /** Describes the restore as the table of checks needs it. @throws as `addStoredChecks` */
   async #addChecks(
     { stored, data }: RestoredParts,
-    filled: Pick<Filled, 'session' | 'seconds' | 'runbook' | 'replaced'>,
+    filled: Pick<Filled, 'seconds' | 'runbook' | 'replaced'> & { readonly session: ScenarioSession },
   ): Promise<void> {
     const empty = disposableTargets(filled.session);
     const restore = Object.fromEntries(empty.map(({ name, reason }) => [name, { empty: reason }]));
@@ -303,7 +303,7 @@ export class StackWorkload {
       data,
       drill: { restore, unused: this.#options.unused, manifest: this.#options.manifest },
       targets: [...stored.map(({ target }) => target), ...empty],
-      found: { stored, externals: [], swarm: undefined, at: askedBackup() },
+      found: { stored, externals: [], swarm: undefined, at: filled.session.at },
     });
     await addStoredChecks(restored, this.#file);
   }

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { type StandaloneDatabase, STANDALONE } from '../../databases/all.ts';
 import { chooseImage } from '../../databases/alone.ts';
 import { familyOf, kindOfImage } from '../../databases/recognise.ts';
-import { askedBackup } from '../../sources/asked.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
@@ -19,7 +18,7 @@ const STACK = 'dump';
 /** Returns the drill with the generated stack. @throws DrillError as `findItem` and `identifyDump` */
 export async function withServers(
   written: BackupDrill,
-  store: Pick<FindOptions, 'base' | 'open'>,
+  store: Pick<FindOptions, 'base' | 'open' | 'at'>,
 ): Promise<BackupDrill> {
   const servers = await Promise.all(
     Object.entries(written.restore).map(async ([name, entry]) => ({
@@ -43,7 +42,7 @@ async function planServer(
   name: string,
   entry: RestoreEntry,
   common: BackupDrill['from'],
-  store: Pick<FindOptions, 'base' | 'open'>,
+  store: Pick<FindOptions, 'base' | 'open' | 'at'>,
 ) {
   const { image: given, from = common, ...fields } = entry as Fields;
   if (!isStackName(name) || !from || 'swarm-state' in from)
@@ -53,7 +52,7 @@ async function planServer(
     );
   const named = STANDALONE.find(({ alone }) => Object.keys(alone.entry(''))[0] === fieldOf(fields));
   const [pattern = ''] = patternsIn(fields[fieldOf(fields)] as DumpPatterns);
-  const options = { ...store, rpo: undefined, at: askedBackup() };
+  const options = { ...store, rpo: undefined };
   const dump = await identifyDump(await findItem(from, pattern, options), (path) =>
     findItem(from, path, options),
   );

@@ -36,17 +36,24 @@ import { recordIntervals } from './intervals.ts';
 import { checkNeeds } from './needs.ts';
 import { leastSpace } from './room.ts';
 import { recordMigration, restoreForUpgrade } from './upgrade.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 
 /** @throws DrillError `usage` */
-export async function declareStoredDrill(file: string, written: BackupDrill): Promise<Drill> {
+export async function declareStoredDrill(
+  file: string,
+  written: BackupDrill,
+  overrides: Overrides,
+): Promise<Drill> {
   // The first `check` reuses the backup sources that were opened to read the compose files. It takes them out
   // of this list, so that their listings can be garbage-collected afterwards.
   const opened = [storesOf(dirname(file))];
   const generateStack = isDumpAlone(written) ? withServers : undefined;
-  const read = await readDrill(file, written, { open: opened[0], generateStack }).catch((error: unknown) => {
-    if (error instanceof DrillError && error.blame === 'finding') return error;
-    throw error;
-  });
+  const read = await readDrill(file, written, { open: opened[0], generateStack, overrides }).catch(
+    (error: unknown) => {
+      if (error instanceof DrillError && error.blame === 'finding') return error;
+      throw error;
+    },
+  );
   if (read instanceof DrillError) return declareLost(file, written, read);
   const { drill, base } = read;
   const restorer = restorerOf(read);

@@ -18,10 +18,10 @@ import { DrillError, hintOf, reworded, usage } from '../../support/errors.ts';
 import { count } from '../../support/count.ts';
 import { orchestratorOf } from '../deploy/orchestrator.ts';
 import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
-import { withAskedImages } from '../../project/drill-file/other-images.ts';
+import { withOtherImages } from '../../project/drill-file/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../locate/backed-up/allowed.ts';
-import { askedBackup, isAskedImage } from '../../sources/asked.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 import { type FindOptions, storesOf } from '../locate/find-stored.ts';
 
 export interface ReadDrill extends Stacks {
@@ -38,25 +38,29 @@ export interface ReadDrill extends Stacks {
 }
 
 interface ReadOptions {
+  readonly overrides?: Overrides;
   /** Opens the backup sources that have compose files. */
   readonly open?: FindOptions['open'] | undefined;
   /** Returns the drill with a generated stack, if it has no compose files of its own. */
   readonly generateStack?:
-    ((written: BackupDrill, store: Pick<FindOptions, 'base' | 'open'>) => Promise<BackupDrill>) | undefined;
+    | ((written: BackupDrill, store: Pick<FindOptions, 'base' | 'open' | 'at'>) => Promise<BackupDrill>)
+    | undefined;
 }
 
 /** @throws DrillError `usage` for a file that can't be read, and for a name that no stack has */
 export async function readDrill(
   file: string,
   written: BackupDrill,
-  { open = storesOf(dirname(file)), generateStack }: ReadOptions = {},
+  { open = storesOf(dirname(file)), generateStack, overrides = {} }: ReadOptions = {},
 ): Promise<ReadDrill> {
   knowNames(pathsIn(written));
   const base = dirname(file);
-  const fields = (await generateStack?.(written, { base, open })) ?? written;
-  const read = await readStacks(fields, base, askedBackup(), open);
-  const stacks = withAskedImages(
+  const { at, images: otherImages = {}, dumpImage } = overrides;
+  const fields = (await generateStack?.(written, { base, open, at })) ?? written;
+  const read = await readStacks(fields, base, at, open);
+  const stacks = withOtherImages(
     read.stacks.map((one) => withOneVolume(generateStack ? { ...one, isGenerated: true } : one)),
+    otherImages,
   );
   const drill = withFullPaths(fields, stacks);
   requireAllowed(stacks, drill, read.leftOut);
@@ -64,8 +68,9 @@ export async function readDrill(
   const targets = readTargets(drill, stacks);
   const knownStacks =
     runbook && !namesStacks(drill) ? await readBroughtStacks(runbook, base, read.env) : stacks;
+  const exactImages = new Set([dumpImage, ...Object.values(otherImages)]);
   const images = imagesOf({ ...read, stacks: knownStacks }, drill.images, base, drill.runbook?.pulls).map(
-    (one) => (isAskedImage(one.name) ? { ...one, isExact: true } : one),
+    (one) => (exactImages.has(one.name) ? { ...one, isExact: true } : one),
   );
   return { ...read, stacks, file, base, drill, runbook, targets, knownStacks, images };
 }

@@ -2,7 +2,7 @@
 import { relative } from 'node:path';
 import { parseImageName } from '../../lab/named/name.ts';
 import type { ReplacedImage } from '../../model/upgrade.ts';
-import { askedImages } from '../../sources/asked.ts';
+import type { OtherImages } from './overrides.ts';
 import { readTextSync } from '../../support/read-text.ts';
 import { knowNames } from '../../support/redaction/names.ts';
 import { findService } from '../mounts/lookup.ts';
@@ -10,11 +10,9 @@ import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts'
 import { nameOf } from '../compose/names.ts';
 
 /** @throws DrillError `usage` for a service that no stack has, and for an invalid name of an image */
-export function withAskedImages(stacks: readonly StackFacts[]): readonly StackFacts[] {
+export function withOtherImages(stacks: readonly StackFacts[], others: OtherImages): readonly StackFacts[] {
   const images = new Map(
-    Object.entries(askedImages()).map(
-      ([name, image]) => [findService(name, stacks, '--image'), image] as const,
-    ),
+    Object.entries(others).map(([name, image]) => [findService(name, stacks, '--image'), image] as const),
   );
   if (images.size === 0) return stacks;
   for (const image of images.values()) parseImageName(image);

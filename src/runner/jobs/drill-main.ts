@@ -9,7 +9,6 @@ import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
 import { shareSecretKey } from '../../support/sha256.ts';
 import { endWithProgram } from './lifeline.ts';
-import { askForBackup, askForImages } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
 import { findSlowAttempt } from './slow-attempt.ts';
 import { drillOptions } from './settings.ts';
@@ -58,11 +57,9 @@ async function run(
   others: OtherDrills,
   signal: AbortSignal,
 ): Promise<DrillEnd> {
-  askForBackup(settings.at);
-  askForImages(settings.images);
   if (seedFolder) shareSecretKey(seedFolder.key);
   const sharedSeed = seedFolder && new SharedSeed(seedFolder);
-  const drill = (await loadDrills({ name, file })).find((one) => one.name === name);
+  const drill = (await loadDrills({ name, file }, settings)).find((one) => one.name === name);
   if (!drill) throw new DrillError(`${file} declares no drill "${name}" any more`, { code: 'no-drill' });
   const runtime = createRuntime({ lab, run: settings.id, images: drill.plan.images, keep: settings.keep });
   const options = {

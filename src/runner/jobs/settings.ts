@@ -3,16 +3,16 @@ import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { RunOptions } from '../../drill/runtime.ts';
-import type { OtherImages } from '../../sources/asked.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 import { runNameAt } from '../../support/clock.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { runCommand } from '../../support/project.ts';
 import { ignoreReports } from '../ignore-reports.ts';
 
-export interface RunSettings extends Pick<
-  RunOptions,
-  'seed' | 'size' | 'keep' | 'objectives' | 'shard' | 'engineVersion' | 'at' | 'ordinaryRuns'
-> {
+export interface RunSettings
+  extends
+    Pick<Overrides, 'at' | 'images'>,
+    Pick<RunOptions, 'seed' | 'size' | 'keep' | 'objectives' | 'shard' | 'engineVersion' | 'ordinaryRuns'> {
   /** Names the run in its evidence: 16 hexadecimal digits. */
   readonly runId: string;
   /** The first half of `runId`. It is part of every Docker object's label and name. */
@@ -21,8 +21,6 @@ export interface RunSettings extends Pick<
   readonly directory: string;
   /** From `--engine`. Default: the engine is detected. */
   readonly engines?: readonly string[] | undefined;
-  /** Set in an upgrade rehearsal. */
-  readonly images?: OtherImages | undefined;
   /** The command-line arguments for each dump that was given there, by the name of its drill. */
   readonly dumps?: Readonly<Record<string, readonly string[]>> | undefined;
 }

@@ -9,12 +9,13 @@ import { describeError, DrillError, hintOf, reasonOf, reworded, usage } from '..
 import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import { loadOwnCode } from '../jobs/unhandled.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 
 const SUFFIXES = '*.drill.ts or *.drill.yml';
 
 /** As `findDrills`. @throws DrillError `usage` also if each of these drills has a mistake */
-export async function selectDrills(names: readonly string[]): Promise<Drill[]> {
-  const drills = await findDrills(names);
+export async function selectDrills(names: readonly string[], overrides: Overrides = {}): Promise<Drill[]> {
+  const drills = await findDrills(names, overrides);
   requireStartable(drills);
   return drills;
 }
@@ -24,7 +25,7 @@ export async function selectDrills(names: readonly string[]): Promise<Drill[]> {
  * drills. One whose file has a mistake says so, and doesn't stop the others.
  * @throws DrillError `usage` for an unknown name
  */
-export async function findDrills(names: readonly string[]): Promise<Drill[]> {
+export async function findDrills(names: readonly string[], overrides: Overrides = {}): Promise<Drill[]> {
   // Outside the clone, its built-in drills must be named. Nobody who runs the command there means all of them.
   if (names.length === 0 && PROJECT === PACKAGE && relative(PACKAGE, process.cwd()).startsWith('..'))
     throw noDrills(process.cwd());
@@ -32,12 +33,13 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
   const path = names.find((name) => name.includes('/') && !DRILL_SUFFIX.test(name) && !existsSync(name));
   if (path !== undefined) throw noSuchFile(path);
   if (files.length === 0 && !names.some((name) => fileAt(name))) throw noDrills();
-  const found = names.length === 0 ? (await Promise.all(files.map(tryToLoad))).flat() : [];
+  const load = (file: DrillFile) => tryToLoad(file, overrides);
+  const found = names.length === 0 ? (await Promise.all(files.map(load))).flat() : [];
   for (const name of names) {
     const path = fileAt(name);
     const isPart = (one: DrillFile): boolean => name.startsWith(`${one.name}.`);
     const file = path ?? files.find((one) => one.name === name) ?? files.find(isPart);
-    const here = file ? await tryToLoad(file) : [];
+    const here = file ? await load(file) : [];
     const meant = here.filter(
       (one) => path || file?.name === name || one.name === name || isAlsoCalled(one, name) || one.mistake,
     );
@@ -86,9 +88,9 @@ export function requireStartable(drills: readonly Startable[]): void {
 }
 
 /** Loads the drills of a file. If that fails, it returns a placeholder drill with the error as its `mistake`. */
-export async function tryToLoad(file: DrillFile): Promise<Drill[]> {
+export async function tryToLoad(file: DrillFile, overrides: Overrides): Promise<Drill[]> {
   try {
-    return await loadDrills(file);
+    return await loadDrills(file, overrides);
   } catch (mistake) {
     const tags = await readTagsOf(file);
     const plan: UnloadedPlan = {
@@ -128,9 +130,9 @@ function fileAt(name: string): DrillFile | undefined {
 }
 
 /** Returns the drills that the file declares. @throws DrillError `usage` for a file that can't be loaded or declares none */
-export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
+export async function loadDrills({ file }: DrillFile, overrides: Overrides = {}): Promise<Drill[]> {
   try {
-    await importDrill(file);
+    await importDrill(file, overrides);
   } catch (cause) {
     // Usage errors have their own hint, and editing the file would not fix a failure of the machine.
     if (cause instanceof DrillError && (cause.blame === 'usage' || cause.blame === 'lab')) throw cause;
@@ -159,16 +161,16 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
  * Also awaits the default export, because a drill of a stored backup is declared only after its compose files
  * are read.
  */
-async function importDrill(file: string): Promise<void> {
+async function importDrill(file: string, overrides: Overrides): Promise<void> {
   if (!/\.ts$/i.test(file)) {
     const { requireFinished } = await import('../../operations/init/unfinished.ts');
     const { loadDrillFile } = await import('../../drill-kinds/backup-drill.ts');
     await requireFinished(file);
-    await loadDrillFile(file);
+    await loadDrillFile(file, overrides);
     return;
   }
   const { importTypeScript } = await import('./import-typescript.ts');
-  const { default: declared } = (await loadOwnCode(() => importTypeScript(file))) as {
+  const { default: declared } = (await loadOwnCode(() => importTypeScript(file, overrides))) as {
     readonly default?: unknown;
   };
   await declared;

@@ -9,6 +9,7 @@ import { usage } from '../../support/errors.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import { findDrills, requireStartable, tryToLoad } from './drill-files.ts';
 import { drillsOfShard, type Shard } from './shard.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 
 export interface Selectors {
   /** Names of drills or files. An empty list selects every drill. */
@@ -35,11 +36,11 @@ export interface Selection {
 export const tagsOf = ({ plan }: Drill): readonly Tag[] => plan.tags ?? DEFAULT_TAGS;
 
 /** @throws DrillError `usage` if nothing is selected, with what there is to select */
-export async function select(selectors: Selectors): Promise<Selection> {
+export async function select(selectors: Selectors, overrides: Overrides = {}): Promise<Selection> {
   const { names, files = [], tags, lastFailed, shard, reports } = selectors;
   const named = [
-    ...(files.length > 0 && names.length === 0 ? [] : await findDrills(names)),
-    ...(await Promise.all(files.map(tryToLoad))).flat(),
+    ...(files.length > 0 && names.length === 0 ? [] : await findDrills(names, overrides)),
+    ...(await Promise.all(files.map((file) => tryToLoad(file, overrides)))).flat(),
   ];
   // Without `--last-failed`, the history only affects the order, so an unreadable ledger does not stop the run.
   const history = await readLastResults(reports).catch((error: unknown) => {

@@ -7,6 +7,7 @@ import { usage } from '../../support/errors.ts';
 import { onTextRead } from '../../support/read-text.ts';
 import { loadDrills } from '../select/drill-files.ts';
 import { forgetProjectModules, takeProjectModules } from './project-modules.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 
 export interface Loaded {
   readonly drill: Drill;
@@ -23,13 +24,13 @@ export function filesOfDrill(): readonly string[] {
 }
 
 /** @throws DrillError `usage` with the line of a mistake */
-export async function loadAnew({ name, file }: DrillFile): Promise<Loaded> {
+export async function loadAnew({ name, file }: DrillFile, overrides: Overrides): Promise<Loaded> {
   forgetProjectModules();
   forgetWorkloads();
   files = new Set([file]);
   const before = declaredDrills().length;
   using _reading = onTextRead((path) => files.add(path));
-  await loadDrills({ name, file });
+  await loadDrills({ name, file }, overrides);
   const drill = declaredDrills()
     .slice(before)
     .find((one) => one.file === file && one.name === name);

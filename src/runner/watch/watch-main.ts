@@ -6,7 +6,6 @@ import { WatchedDrill } from '../../drill/watched.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { describeError, DrillError } from '../../support/errors.ts';
 import { asReachedHere } from '../../support/project.ts';
-import { askForBackup } from '../../sources/asked.ts';
 import { endWithProgram } from '../jobs/lifeline.ts';
 import {
   diedOf,
@@ -46,10 +45,9 @@ const say = (message: FromWatched): void => void process.send?.(message);
 
 async function watch({ drill: file, lab, run: settings }: Start): Promise<void> {
   const { name } = file;
-  askForBackup(settings.at);
   const view = new LineView((line) => console.log(line)).withSteps();
   let tracker = new ProgressTracker(name);
-  let { drill, files } = await loadAnew(file);
+  let { drill, files } = await loadAnew(file, settings);
   let sources = await readSources(drill, files);
   const images = imagesOf(drill.plan);
   const openRuntime = () => createRuntime({ lab, run: settings.id, images: drill.plan.images ?? [] });
@@ -108,7 +106,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
     }
     savedAt = event.at;
     try {
-      ({ drill, files } = await loadAnew(file));
+      ({ drill, files } = await loadAnew(file, settings));
       if (imagesOf(drill.plan) !== images) return say({ kind: 'reopen' });
       const now = await readSources(drill, files);
       const changed = firstChanged(sources, now);

@@ -20,6 +20,7 @@ import { requiredEngineVersions, versionNotices } from '../version-selection.ts'
 import { selectDrills } from '../select/drill-files.ts';
 import { followKeys } from './keys.ts';
 import { audienceOf } from '../../terminal/audience.ts';
+import type { Overrides } from '../../project/drill-file/overrides.ts';
 
 const MAIN = siblingModule(import.meta, 'watch-main');
 
@@ -31,7 +32,7 @@ export interface WatchRequest extends Partial<Pick<RunOptions, 'engineVersion' |
 
 /** Runs until the user quits. @throws DrillError `usage` unless the name selects exactly one drill */
 export async function watchDrill(name: string, request: WatchRequest): Promise<void> {
-  let drill = await findOne(name);
+  let drill = await findOne(name, request);
   // Two watchers would overwrite each other's journal. The lock ends with this process.
   await takeLock(join(request.reports, 'watch', drill.name), {
     waiting: () => console.log(`another process is watching ${drill.name}: waiting until it ends`),
@@ -41,13 +42,13 @@ export async function watchDrill(name: string, request: WatchRequest): Promise<v
     if (!next) break;
     console.log(`${drill.name}: the images have changed; reopening the lab`);
     const { loadAnew } = await import('./reload.ts');
-    drill = (await loadAnew(drill)).drill;
+    drill = (await loadAnew(drill, request)).drill;
   }
   console.log('ended. These results are not in the history. To record a result, use `swarm-drill run`.');
 }
 
-async function findOne(name: string): Promise<Drill> {
-  const [drill, ...others] = await selectDrills([name]);
+async function findOne(name: string, overrides: Overrides): Promise<Drill> {
+  const [drill, ...others] = await selectDrills([name], overrides);
   if (drill && others.length === 0) return drill;
   const names = [drill, ...others].map((one) => one?.plan.alias ?? one?.name).join(', ');
   throw usage(

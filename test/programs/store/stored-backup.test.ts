@@ -1,13 +1,12 @@
 // What a drill in TypeScript gets from a repository of restic, as far as no node is needed: whether it is there, and why not.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { RunSettings } from '../../../src/runner/jobs/settings.ts';
 import { findReady } from '../../../src/runner/ready.ts';
 import type { Drill } from '../../../src/drill/plan.ts';
 import { readRecordedText } from '../../../src/drill/recorded-text.ts';
 import type { Volume } from '../../../src/lab/containers/volume.ts';
-import { askForBackup } from '../../../src/sources/asked.ts';
 import { checkStores } from '../../../src/drill-kinds/scenario/declared-stores.ts';
 import { readStacks, type Session } from '../../../src/pipeline/deploy/session.ts';
 import { type StoredBackup, storedBackup } from '../../../src/drill-kinds/scenario/stored-backup.ts';
@@ -48,13 +47,14 @@ describe('a repository', needs('restic'), () => {
     await initRestic(join(stage.path, 'nas'), 'secret');
     await restic('backup', 'srv');
   });
-  afterEach(() => askForBackup(undefined));
 
   test('is looked at before anything starts, and not changed', async () => {
     const before = await hashOf(join(stage.path, 'nas'));
     const needs = await checkStores('/shop/drills/shop.drill.ts');
     expect(needs).toMatchObject([{ state: 'ok', detail: expect.stringMatching(/nas can be read$/) }]);
-    await expect(night.files('/nothing').findFor('shop_uploads', stacks)).rejects.toThrow();
+    await expect(
+      night.files('/nothing').findFor('shop_uploads', { stacks, at: undefined }),
+    ).rejects.toThrow();
     expect(await hashOf(join(stage.path, 'nas'))).toBe(before);
   });
 
@@ -63,7 +63,7 @@ describe('a repository', needs('restic'), () => {
     ['empty', /^uploads: \/srv\/empty is empty in snapshot /],
   ] as const)('without the files is a finding that names the volume: %s', async ([folder, reason]) => {
     const files = night.files(`/srv/${folder}`);
-    await expect(files.findFor('shop_uploads', stacks)).rejects.toMatchObject({
+    await expect(files.findFor('shop_uploads', { stacks, at: undefined })).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(reason),
     });
@@ -77,9 +77,10 @@ describe('a repository', needs('restic'), () => {
     await expect(findReady([other], asked, () => undefined)).rejects.toThrow(
       'does not restore an existing backup',
     );
-    askForBackup('2001-01-01');
     const files = night.files('/srv/uploads');
-    await expect(files.findFor('shop_uploads', stacks)).rejects.toMatchObject({ code: 'no-backup-then' });
+    await expect(files.findFor('shop_uploads', { stacks, at: asked.at })).rejects.toMatchObject({
+      code: 'no-backup-then',
+    });
   });
 });
 
@@ -98,13 +99,13 @@ test('a missing program is named as for a drill file', async () => {
 test.for<[string, () => Promise<unknown>, string, string]>([
   [
     'files for a database',
-    () => night.files('/srv').findFor(findService('db', stacks, ''), stacks),
+    () => night.files('/srv').findFor(findService('db', stacks, ''), { stacks, at: undefined }),
     "files('/srv') can be restored only into a volume of a stack",
     'volumes: { uploads: backup.files(…) }',
   ],
   [
     'a dump for a volume',
-    () => night.dump('/a.sql').findFor('shop_uploads', stacks),
+    () => night.dump('/a.sql').findFor('shop_uploads', { stacks, at: undefined }),
     "dump('/a.sql') can be restored only into a database of a stack",
     'databases: { db: backup.dump(…) }',
   ],
@@ -116,7 +117,7 @@ test.for<[string, () => Promise<unknown>, string, string]>([
   ],
   [
     'a dump for a server that loads none',
-    () => night.dump('/a.rdb').findFor(findService('cache', stacks, ''), stacks),
+    () => night.dump('/a.rdb').findFor(findService('cache', stacks, ''), { stacks, at: undefined }),
     'service cache: expected a Postgres, MariaDB or MySQL server, got valkey',
     'volumes',
   ],
