@@ -68,6 +68,18 @@ test('names the subcommand and the last line of git, and redacts passwords', asy
   );
 });
 
+test.for(['geheim', 'geheim:x', 'geheim:'])(
+  'redacts a token that is the account of an address: %s@',
+  async (account) => {
+    // git refuses the protocol, and so connects to nothing.
+    const args = ['-c', 'protocol.https.allow=never', 'ls-remote', `https://${account}@git.invalid/shop.git`];
+    // The error itself must lack it, because its output is not always redacted.
+    await expect(runGit(tmpdir(), args)).rejects.toMatchObject({
+      command: 'git -c protocol.https.allow=never ls-remote https://git.invalid/shop.git',
+    });
+  },
+);
+
 test('returns undefined when git exits with an error', async () => {
   expect(await tryGit(tmpdir(), ['rev-parse', '--verify', 'nothing'])).toBeUndefined();
 });
