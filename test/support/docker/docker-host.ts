@@ -76,6 +76,8 @@ export class DockerHost implements AsyncDisposable {
         await mkdir(join(place, name), { recursive: true });
       execFileSync('chmod', ['755', place]);
       await chown(host.home, USER, USER);
+      await mkdir(host.#compileCache);
+      await chown(host.#compileCache, USER, USER);
       const tar = await debianImage(nodeRecipe);
       await execa('tar', [
         '--extract',
@@ -133,6 +135,7 @@ export class DockerHost implements AsyncDisposable {
       PATH: '/usr/sbin:/usr/bin:/sbin:/bin',
       NO_COLOR: '1',
       SWARM_DRILL_CACHE: cache,
+      NODE_COMPILE_CACHE: this.#compileCache,
       SSL_CERT_FILE: join(this.#place, 'registry/cert.pem'),
     };
     const { exitCode, stdout, stderr } = await execa(
@@ -175,7 +178,14 @@ export class DockerHost implements AsyncDisposable {
         ...command,
       ],
       {
-        env: { HOME: this.home, PATH: '/usr/bin:/bin', NO_COLOR: '1', ...this.env, ...env },
+        env: {
+          HOME: this.home,
+          PATH: '/usr/bin:/bin',
+          NO_COLOR: '1',
+          NODE_COMPILE_CACHE: this.#compileCache,
+          ...this.env,
+          ...env,
+        },
         extendEnv: false,
         reject: false,
         ...(typed !== undefined && { input: typed }),
@@ -267,6 +277,11 @@ export class DockerHost implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#stop();
     await removeLab(this.#place);
+  }
+
+  /** Without it, each call strips the types of all sources again. Node.js gives each user a subdirectory. */
+  get #compileCache(): string {
+    return join(this.#place, 'compiled');
   }
 
   /** Id of the group that may use the socket. */
