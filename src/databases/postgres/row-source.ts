@@ -4,12 +4,12 @@ import { type Dialect, LONGEST_VALUE, type Read, rowSource, type RowSource } fro
 import { listDatabases } from './counted.ts';
 import { findServer, type PostgresServer, type PostgresService, psql, runClient } from './server.ts';
 
-/** A partitioned table has the rows of its partitions. */
+/** A partitioned table has the rows of its partitions. Every table has `ctid`, so one without other columns is listed, too. */
 const COLUMNS = `SELECT nspname, relname, attname, typname
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid JOIN pg_type t ON t.oid = atttypid
   WHERE relkind IN ('r', 'p') AND NOT relispartition AND relpersistence <> 't' AND c.oid >= ${FIRST_USER_OBJECT}
-    AND attnum > 0 AND NOT attisdropped AND typcategory <> 'A'
-  ORDER BY c.oid, attnum`;
+    AND (attnum > 0 OR attname = 'ctid') AND NOT attisdropped AND typcategory <> 'A'
+  ORDER BY c.oid, attnum < 0, attnum`;
 
 const DIALECT: Dialect = {
   columns: COLUMNS,
