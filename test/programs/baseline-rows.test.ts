@@ -78,6 +78,7 @@ for (const kind of Object.keys(SERVERS) as LocalKind[]) {
           marker: 'first',
           hasStarted: false,
         });
+        expect(checks[0]?.ruleFiles).toContain('pipeline/verify/baseline/job/rewrites/');
         const results = await Promise.all(checks.map((check) => runCheck(check)));
         return results
           .flatMap(({ result, detail, differences }) => (result === 'fail' ? differences : detail))

@@ -101,7 +101,7 @@ export function survivingMarkers({ copies, servers }: Snapshot, ids: readonly st
   return marked.length === 0 ? [] : ids.filter((id) => marked.every((markers) => markers.includes(id)));
 }
 
-const OWN_RULES = 'pipeline/verify/baseline/job/';
+const OWN_RULES = ['pipeline/verify/baseline/job/', 'pipeline/verify/baseline/job/rewrites/'];
 
 const declareEmpty = (key: string): string =>
   `If it needs no backup, add \`${key}: { empty: <reason> }\` to \`restore\``;
@@ -125,7 +125,7 @@ const inJob = (baseline: Baseline, subject: Subject, path: string) => ({
 
 const rowsCheck = (subject: string, observeRows: Check['observe']): Check => ({
   kind: 'baseline-rows',
-  ruleFiles: [OWN_RULES, ...COMPARISON_RULES.databases],
+  ruleFiles: [...OWN_RULES, ...COMPARISON_RULES.databases],
   subject,
   name: `${subject}: data matches the baseline`,
   required: true,
@@ -225,7 +225,7 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
   };
   const files: Check = {
     kind: 'baseline-files',
-    ruleFiles: [OWN_RULES, ...COMPARISON_RULES.files],
+    ruleFiles: [...OWN_RULES, ...COMPARISON_RULES.files],
     subject: name + where,
     name: `${name}${where}: files match the baseline`,
     required: true,
