@@ -1,4 +1,5 @@
 // A restore never sets the data of a network share aside, since other hosts may use it. The operator moves it away first.
+import type { Volume } from '../../../lab/containers/volume.ts';
 import { completedOutput } from '../../../lab/engine/process.ts';
 import { serviceOf } from '../../../lab/swarm/service/containers.ts';
 import { isAlive, listOwn } from '../../../pipeline/deploy/containers.ts';
@@ -15,7 +16,9 @@ import { type Commands, MOVE_AWAY } from './commands.ts';
 
 export async function vacateShares(session: Session, group: TargetGroup, commands: Commands): Promise<void> {
   const mounts = group.mounts.filter(({ source }) => isShare(source, session.stacks));
-  const copies = await locateCopies(session, mounts);
+  const all = await locateCopies(session, mounts);
+  const filled = await Promise.all(all.map(hasData));
+  const copies = all.filter((_, index) => filled[index]);
   if (copies.length === 0) return;
   const names = [...new Set(copies.map(({ name }) => name))];
   const users = servicesOf(session)
@@ -30,6 +33,12 @@ export async function vacateShares(session: Session, group: TargetGroup, command
     }
   };
   await step(`move the data off ${names.join(', ')}`, vacate, commands.vacate(names, users));
+}
+
+async function hasData({ node, name }: Volume): Promise<boolean> {
+  const argv = ['find', '/share', '-mindepth', '1', '-printf', 'x', '-quit'];
+  const running = await node.startTool({ argv, volumes: { [name]: '/share:ro' } });
+  return (await completedOutput(running, { argv, where: node.name })) !== '';
 }
 
 async function stopUsers(session: Session, users: readonly string[]): Promise<void> {
