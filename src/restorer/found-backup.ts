@@ -16,7 +16,10 @@ export interface FoundBackup extends FoundInStores {
 
 export const sessionOn = (
   { stacks, env, leftOut, allowed, nodes, targets }: ReadDrill,
-  { swarm, found }: { readonly swarm: Swarm; readonly found: FoundBackup },
+  {
+    swarm,
+    found,
+  }: { readonly swarm: Swarm; readonly found: Pick<FoundBackup, 'stored' | 'ofProject' | 'missingEntries'> },
 ): Session => ({
   stacks,
   env,

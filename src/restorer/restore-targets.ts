@@ -1,6 +1,6 @@
 // The one restore. `swarm-drill restore` and every drill of a stored backup or a backup job replace their data with these steps.
 import { ignoreNotFound, unlessNotModified } from '../lab/engine/errors.ts';
-import type { ImageFact } from '../lab/lab.ts';
+import type { ImageFact, ImageRecipe } from '../lab/lab.ts';
 import { orchestratorOf } from '../pipeline/deploy/orchestrator.ts';
 import type { Session } from '../pipeline/deploy/session.ts';
 import type { RestoredData } from '../pipeline/restore/restored-data.ts';
@@ -30,7 +30,7 @@ import { holdingSidecars, type RestoreRequest } from './plan/request.ts';
 import { providedNetworks } from './plan/networks.ts';
 import { judgeUse } from './plan/obstacles-containers.ts';
 import { judgePlaces } from './plan/obstacles-targets.ts';
-import { homesOf } from './plan/placement.ts';
+import { homesOf, type Placement } from './plan/placement.ts';
 import type { RestorePlan } from './plan/plan.ts';
 import { requireNoStop } from './plan/row.ts';
 import { narrow } from './plan/scope.ts';
@@ -87,7 +87,7 @@ export async function restoreTargets(
   const { request } = agreed;
   const { helpers } = progress;
   const [images, ...missingImages] = await Promise.all([
-    step('get the tools', () => bringTools(agreed)),
+    step('get the tools', () => bringTools(agreed.placement.machines, helpersOf(request.targets))),
     ...agreed.machines.map((one) => bringImages(request, one)),
   ]);
   const { reference } = images.find(({ role }) => role === 'tools') as ImageFact;
@@ -169,13 +169,10 @@ async function restartWriters(helper: Helper, { machine, strangers }: SeenMachin
 }
 
 /** The loaders call an image by one name on all nodes, so the others get those of the first machine. */
-async function bringTools({
-  request,
-  placement: {
-    machines: [first, ...others],
-  },
-}: RestorePlan): Promise<readonly ImageFact[]> {
-  const recipes = helpersOf(request.targets);
+export async function bringTools(
+  [first, ...others]: Placement['machines'],
+  recipes: readonly ImageRecipe[],
+): Promise<readonly ImageFact[]> {
   const images = await first.images.provide(recipes);
   await Promise.all(others.map((machine) => machine.images.copyFrom(first.engine, recipes, images)));
   return images;

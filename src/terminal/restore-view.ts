@@ -1,5 +1,6 @@
 // What a real restore prints: its plan, each step with the time that it took in the last drill, and how it has ended.
 import { join } from 'node:path';
+import type { CheckOnlyResult } from '../operations/restore/check-only.ts';
 import type { Finished } from '../operations/restore/several/progress.ts';
 import type { Outcome } from '../operations/restore/outcome/outcome.ts';
 import { publishedTasks, SIGNS, type TimedStep } from '../operations/restore/outcome/report.ts';
@@ -59,8 +60,15 @@ export const outputInFull = (error: DrillError): string =>
 
 export const showInFull = (text: string): string => audience().show(text);
 
-export function printOutcome(outcome: Outcome): void {
-  const { result, reason, error, checks, remarks } = outcome;
+const WORDS_OF_CHECK_ONLY = { restored: 'Passed', 'check-failed': 'A check failed', unproven: 'Not proven' };
+
+export const printCheckOnly = (checked: CheckOnlyResult): void =>
+  printVerdict(checked, WORDS_OF_CHECK_ONLY[checked.result]);
+
+function printVerdict(
+  { result, reason, error, checks, remarks }: Omit<Outcome, 'plan' | 'leftToDo'>,
+  word: string,
+): void {
   const colours = createPalette(process.stdout);
   const { bold, yellow } = colours;
   print('');
@@ -70,7 +78,7 @@ export function printOutcome(outcome: Outcome): void {
     print(`  ${paint(statusOf(check).padEnd(width))}  ${check.claim ?? check.name}: ${check.detail}`);
   }
   for (const remark of remarks) print(`  ${yellow('note'.padEnd(width))}  ${remark}`);
-  const { word, tone } = SIGNS[result];
+  const { tone } = SIGNS[result];
   print(`${checks.length > 0 ? '\n' : ''}${bold(colourOfTone(tone, colours)(word))}: ${reason}`);
   const said = error?.output
     ? [outputInFull(error)]
@@ -78,7 +86,11 @@ export function printOutcome(outcome: Outcome): void {
         .lastLines(reason)
         .map(({ of, lines }) => [`last lines of ${of}:`, ...lines].join('\n'));
   for (const text of said) console.log(text.replaceAll(/^/gm, '  | '));
-  print(bold('\nLeft to do'));
+}
+
+export function printOutcome(outcome: Outcome): void {
+  printVerdict(outcome, SIGNS[outcome.result].word);
+  print(createPalette(process.stdout).bold('\nLeft to do'));
   for (const [index, { text, commands }] of (audience() === PERSON
     ? outcome.leftToDo
     : publishedTasks(outcome)

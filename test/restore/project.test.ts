@@ -58,6 +58,22 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
     await requireShop(machine);
   });
 
+  test('--check-only passes while the sidecar waits, changes nothing, and fails for a stopped service', async () => {
+    const before = await everything();
+    const checked = await machine.ann.ok(`${RESTORE} --check-only`);
+    expect(checked).toMatch(/pass .*orders[^]*Passed: the services run/);
+    expect(await everything()).toBe(before);
+
+    // Postgres exits with code 0, as a finished job does.
+    await machine.ann.ok('docker stop shop-db-1');
+    const stopped = await machine.ann.sh(`${RESTORE} --check-only`);
+    await machine.ann.ok('docker start shop-db-1');
+    expect(stopped).toMatchObject({
+      exitCode: 1,
+      said: expect.stringContaining('A check failed: db is stopped'),
+    });
+  });
+
   test('starts no service before its data, and the backup job and a command only by the printed lines', async () => {
     const seen = () => machine.root.ok('cd /mnt/seen; ls; cat *');
     expect(await seen()).toBe(`web\n${PICTURES}`);

@@ -13,6 +13,7 @@ Examples:
   swarm-drill restore shop --engine ssh://me@new   restore on another one
   swarm-drill restore shop --trial                 try it on a spare machine, while production goes on
   swarm-drill restore shop --only db --set-aside   restore the database, and leave the other data alone
+  swarm-drill restore shop --check-only            check the running application, and restore nothing
   swarm-drill restore --all                        restore every project, in dependency order
 
 A restore never removes or overwrites data. After an interruption, run the same command to resume. See docs/guides/7-real-restore.md for the steps.
@@ -38,6 +39,17 @@ export const restoreSubcommand = new Command('restore')
     'restore an older backup: the latest up to this date or time, or the snapshot with this name',
   )
   .option('--dry-run', 'show the plan and exit')
+  .addOption(
+    new Option(
+      '--check-only',
+      "restore nothing: check that the services run and answer, and meet the drill's expectations",
+    ).conflicts([
+      ...['all', 'only', 'at', 'dryRun', 'printEnv'],
+      ...['setAside', 'setAsideOtherDatabases', 'trial', 'replaceProduction'],
+      ...['addressIsFree', 'allowOlderEngine', 'newUnlockKeyFile'],
+      ...['stopCommand', 'startCommand', 'engineLimit', 'dataRoot'],
+    ]),
+  )
   .option('--yes', 'do not ask for confirmation')
   .option('--set-aside', 'stop the running services, move existing data aside, and write a rollback script')
   .option(
@@ -75,7 +87,7 @@ export const restoreSubcommand = new Command('restore')
       await runRestore(names, options);
     } finally {
       // A restore must not depend on the reports.
-      if (!options.dryRun && existsSync(options.reports))
+      if (!options.dryRun && !options.checkOnly && existsSync(options.reports))
         await ignoreReports(options.reports).catch(() => undefined);
     }
   });

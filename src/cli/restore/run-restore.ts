@@ -4,6 +4,7 @@ import { readLastResults } from '../../records/history/drill-history.ts';
 import { withProgress } from '../../lab/progress.mjs';
 import { readOf } from '../../drill-kinds/backup-drill.ts';
 import type { WithManager } from '../../restorer/change/swarm-state.ts';
+import { checkOnly, type CheckOnlyResult } from '../../operations/restore/check-only.ts';
 import type { Outcome } from '../../operations/restore/outcome/outcome.ts';
 import { type TimedStep, writeReport } from '../../operations/restore/outcome/report.ts';
 import { restoreForReal, type Invocation } from '../../operations/restore/restore.ts';
@@ -18,6 +19,7 @@ import { readLastTimes } from '../../terminal/last-times.ts';
 import {
   followRestore,
   outputInFull,
+  printCheckOnly,
   printOutcome,
   printPlan,
   printSkipped,
@@ -108,7 +110,8 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
     },
     tell: (outcome) => tell(outcome, reports, traceOf(outcome.plan.request.name).steps),
   };
-  await restoreForReal(invocation).catch((error: unknown) => {
+  const running = options.checkOnly ? checkOnly(invocation).then(tellChecks) : restoreForReal(invocation);
+  await running.catch((error: unknown) => {
     throw inFull(asDrillError(error));
   });
 }
@@ -130,6 +133,11 @@ const EXITS = {
   unproven: EXIT.inconclusive,
   unfinished: EXIT.inconclusive,
 };
+
+function tellChecks(checked: CheckOnlyResult): void {
+  printCheckOnly(checked);
+  process.exitCode = EXITS[checked.result];
+}
 
 async function tell(outcome: Outcome, reports: string, steps: readonly TimedStep[]): Promise<void> {
   printOutcome(outcome);

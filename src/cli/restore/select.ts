@@ -9,20 +9,21 @@ export interface Selection {
   readonly all?: true;
   readonly only?: readonly string[];
   readonly printEnv?: true;
+  readonly checkOnly?: true;
 }
 
 /** @throws DrillError `usage`, also for a drill file with a mistake: `--all` must not leave a project out */
 export async function selectToRestore(
   names: readonly string[],
-  { all, only, printEnv }: Selection,
+  { all, only, printEnv, checkOnly }: Selection,
 ): Promise<Drill[]> {
   if (all && names.length > 0)
     throw usage('--all cannot be combined with drill names', 'Pass either --all or the names of drills.');
   if (!all && names.length === 0)
     throw usage("missing required argument 'drill'", 'Name a drill, or add --all.');
-  if ((only || printEnv) && names.length !== 1)
+  if ((only || printEnv || checkOnly) && names.length !== 1)
     throw usage(
-      `${only ? '--only' : '--print-env'} needs exactly one drill`,
+      `${only ? '--only' : printEnv ? '--print-env' : '--check-only'} needs exactly one drill`,
       'Run the command once for each drill.',
     );
   const drills = await selectDrills(names);

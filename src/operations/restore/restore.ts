@@ -70,11 +70,7 @@ export async function restoreForReal(invocation: Invocation): Promise<void> {
   const drills = inDependencyOrder(
     [...invocation.drills].map(([name, drill]) => ({ ...requireRestorable(name, drill), name })),
   );
-  if (invocation.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
-    throw usage(
-      '--node does not apply to a Compose project, which runs on one machine',
-      'Remove --node. The project is restored to the machine that --engine selects.',
-    );
+  requireSwarmForNodes(invocation, drills);
   await using opened = new AsyncDisposableStack();
   const command = { subjects: drills.map(subjectOf), at: invocation.at };
   const isSeveral = drills.length > 1;
@@ -199,8 +195,16 @@ const withoutHelpers = (outcome: Outcome): CarriedOut => ({
   [Symbol.asyncDispose]: async () => {},
 });
 
+export function requireSwarmForNodes(invocation: Invocation, drills: readonly ReadDrill[]): void {
+  if (invocation.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
+    throw usage(
+      '--node does not apply to a Compose project, which runs on one machine',
+      'Remove --node. The project is restored to the machine that --engine selects.',
+    );
+}
+
 /** A node that does not answer is left for a second run. */
-async function openMachines({ engine, nodes, isDryRun }: Invocation, read: ReadDrill, opened: Opened) {
+export async function openMachines({ engine, nodes, isDryRun }: Invocation, read: ReadDrill, opened: Opened) {
   const { hasNodes } = orchestratorOf(read);
   if (hasNodes) await findDeployOptions();
   const open = async (address: string | undefined): Promise<Machine> => {

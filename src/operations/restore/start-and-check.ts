@@ -1,9 +1,9 @@
-// The end of `swarm-drill restore`: starts the services, and runs the checks of a drill that only read.
+// The end of `swarm-drill restore`: starts the services, and runs the checks of a drill that only read. `--check-only` shares the checks.
 import { observeOwn, runCheck } from '../../drill/run-check.ts';
 import type { CheckResult } from '../../model/check.ts';
 import { monotonic, type Seconds } from '../../support/clock.ts';
 import { step } from '../../support/trace.ts';
-import { type Filled, newRestored } from '../../pipeline/verify/checks/restored.ts';
+import { type Filled, newRestored, type RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import type { Stage } from '../../pipeline/verify/checks/row.ts';
 import { selectChecks } from '../../pipeline/verify/checks/select.ts';
 import { copiesOf } from '../../project/drill-file/targets.ts';
@@ -22,6 +22,8 @@ interface Options {
   readonly reports: string;
   /** Gets each reason why a manifest or an expectation is not used. */
   readonly onRemark: (remark: string) => void;
+  /** The kinds of checks to run. Default: all that only read. */
+  readonly kinds?: readonly string[];
 }
 
 /**
@@ -31,8 +33,16 @@ interface Options {
 export async function startAndCheck(
   read: ReadDrill,
   filled: Filled,
-  { limit, reports, onRemark }: Options,
+  options: Options,
 ): Promise<CheckResult[]> {
+  const questions = selectQuestions(read, filled, options);
+  const releasedAt = monotonic();
+  await startOthers(filled.session, options.limit);
+  return checkRunning(read, { ...newRestored(filled), releasedAt, questions }, options);
+}
+
+/** Returns the expectations that only read, and whose service does not wait. */
+export function selectQuestions(read: ReadDrill, filled: Filled, { onRemark }: Options): Question[] {
   const { session, found, isPartial } = filled;
   // `command` expectations are skipped, because they may change data.
   const drill = { ...read.drill, expect: read.drill.expect.filter((one) => !('command' in one)) };
@@ -44,16 +54,22 @@ export async function startAndCheck(
   // A real restore does not start backup sidecars, although the drill does. An expectation queries its first
   // service. The others only share that service's network.
   const waits = ({ fullName }: Question['services'][number]): boolean => session.leftOut.has(fullName);
-  const questions = selected.flatMap(({ services, ...question }): Question[] => {
+  return selected.flatMap(({ services, ...question }): Question[] => {
     const [queried] = services;
     if (!queried || !waits(queried))
       return [{ ...question, services: services.filter((one) => !waits(one)) }];
     onRemark(`not checked, because the service ${queried.name} waits: ${question.claim}`);
     return [];
   });
-  const releasedAt = monotonic();
-  await startOthers(session, limit);
-  const started = newRestored(filled);
+}
+
+/** Asks the questions of services that were started, and runs the checks. */
+export async function checkRunning(
+  read: ReadDrill,
+  started: RestoredStacks,
+  { limit, reports, onRemark, kinds }: Options,
+): Promise<CheckResult[]> {
+  const { session, found, drill, questions } = started;
   const answers = await step('ask the expectations', () =>
     askAll(
       session.swarm,
@@ -68,8 +84,6 @@ export async function startAndCheck(
   const restored = {
     ...started,
     found: { ...found, manifests: { usable, problems: [] } },
-    releasedAt,
-    questions,
     answers,
   };
   const run = (stages: readonly Stage[]): Promise<CheckResult[]> =>
@@ -77,6 +91,7 @@ export async function startAndCheck(
       selectChecks(restored, {
         runner: 'restore',
         stages,
+        kinds,
         drillFile: read.file,
         reports,
         mayDestroy: false,

@@ -4,12 +4,15 @@ import { Node } from '../../lab/swarm/node/node.ts';
 import { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Helper } from './helper.ts';
 
+/** A container that sees the processes of its machine. */
+export type MachineContainer = Pick<Helper, 'machine' | 'id'>;
+
 export class RealSwarm extends Swarm {
   readonly #here = new Map<string, string>();
-  readonly #helpers: readonly Helper[];
+  readonly #helpers: readonly MachineContainer[];
 
   /** @param helpers the first is on a manager, or on the only machine @param images those of the restore's own tools */
-  constructor(helpers: readonly Helper[], images: readonly ImageFact[]) {
+  constructor(helpers: readonly MachineContainer[], images: readonly ImageFact[]) {
     const lab: LabFacts = { host: '', kind: 'engine', description: 'real machines', images, template: '' };
     super(
       lab,
@@ -35,7 +38,11 @@ export class RealSwarm extends Swarm {
 }
 
 /** What a drill runs on a node itself runs in the helper. */
-function nodeOf({ machine: { name, engine }, id }: Helper, lab: LabFacts, role: Node['role']): Node {
+function nodeOf(
+  { machine: { name, engine }, id }: MachineContainer,
+  lab: LabFacts,
+  role: Node['role'],
+): Node {
   const spec = {
     name,
     role,

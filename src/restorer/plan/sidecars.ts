@@ -10,21 +10,32 @@ import { readLocal } from '../../project/sidecars/mounted-files.ts';
 import { findNetworkUsers, findSidecarsOfStacks } from '../../project/sidecars/of-stacks.ts';
 import type { FoundBackup } from '../found-backup.ts';
 
-/** Returns the backup sidecars and schedulers, and the services that need the network of one: by full name, why each waits. */
-export async function findSidecars(
-  read: ReadDrill,
-  found: Pick<FoundBackup, 'stored'>,
-): Promise<Map<string, string>> {
-  const loading = loadingServers(read.targets).map(({ fullName }) => fullName);
+/** Returns the full names of the services that load a backup, or that an expectation queries. */
+export function listApplication(read: ReadDrill): string[] {
   // A command may well run in the sidecar, to list its snapshots.
   const expect = read.drill.expect.filter((one) => !('command' in one));
-  const application = [...loading, ...listAskedServices({ ...read, drill: { ...read.drill, expect } })];
+  return [
+    ...loadingServers(read.targets).map(({ fullName }) => fullName),
+    ...listAskedServices({ ...read, drill: { ...read.drill, expect } }),
+  ];
+}
+
+/**
+ * Returns the backup sidecars and schedulers, and the services that need the network of one: by full name, why each waits.
+ * @param readOther reads what the backup does not have. Default: on this computer
+ */
+export async function findSidecars(
+  read: ReadDrill,
+  found: Pick<FoundBackup, 'stored'> = { stored: [] },
+  readOther: ReadEntry = readLocal,
+): Promise<Map<string, string>> {
+  const application = listApplication(read);
   const sidecars = await withSlowHost(
-    (path) => readAfterRestore(path, found),
+    (path) => readAfterRestore(path, found, readOther),
     (readHost) => findSidecarsOfStacks(read.stacks, { application, readHost }),
   );
   // A backup can only be loaded into a service that runs.
-  for (const name of loading) sidecars.delete(name);
+  for (const { fullName } of loadingServers(read.targets)) sidecars.delete(fullName);
   for (const stack of read.stacks)
     for (const [user, owner] of findNetworkUsers(stack, sidecars))
       sidecars.set(user.fullName, `shares the network of ${owner.name}`);
@@ -32,10 +43,16 @@ export async function findSidecars(
 }
 
 /** A larger file is taken for a program. */
-const LARGEST_SCRIPT = 256 * 1024;
+export const LARGEST_SCRIPT = 256 * 1024;
+
+type ReadEntry = (path: string) => Entry | Promise<Entry>;
 
 /** Returns what a service will find at a path of the host, or in a volume: the backup's version, if the restore puts one there. */
-async function readAfterRestore(path: string, { stored }: Pick<FoundBackup, 'stored'>): Promise<Entry> {
+async function readAfterRestore(
+  path: string,
+  { stored }: Pick<FoundBackup, 'stored'>,
+  readOther: ReadEntry,
+): Promise<Entry> {
   for (const { target, item } of stored) {
     if (target.kind !== 'files' || !item.location || !isWithin(path, target.source)) continue;
     const { point, file: root, below = [] } = item.location;
@@ -51,5 +68,5 @@ async function readAfterRestore(path: string, { stored }: Pick<FoundBackup, 'sto
     const bytes = await buffer(await point.open(file));
     return bytes.includes(0) ? undefined : bytes.toString();
   }
-  return readLocal(path);
+  return readOther(path);
 }

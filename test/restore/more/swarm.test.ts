@@ -158,6 +158,15 @@ mkdir /mnt/state; swarm-drill swarm backup --output /mnt/state/swarm.age --passp
     );
   });
 
+  test('--check-only passes while the sidecar is held, and asks for a node that has a task', async () => {
+    const check = 'cd /srv/shop; swarm-drill restore shop --check-only';
+    expect(await manager.root.sh(check)).toMatchObject({
+      exitCode: 2,
+      said: expect.stringContaining('--node ssh://<user>@worker-1'),
+    });
+    expect(await manager.root.ok(`${RESTORE} --check-only`)).toContain('Passed: the services run');
+  });
+
   test('starts the backup job and the other stack by the printed lines', async () => {
     for (const words of [
       'These expectations may',

@@ -8,6 +8,12 @@ import { editService } from './edit-service.ts';
 export const startLabel = (service: string): string => `drill.start.${service}`;
 export const startConstraint = (service: string): string => `node.labels.${startLabel(service)} == yes`;
 
+/** Returns the arguments of `docker` that let a held service start. They change nothing for one that is not held. */
+export const releaseArguments = (service: string): string[] => [
+  ...['service', 'update', '--detach'],
+  ...['--constraint-rm', startConstraint(service), service],
+];
+
 /** Returns what holds a service back in a further compose file. */
 export const holdInComposeFile = (service: string): object => ({
   deploy: { placement: { constraints: [startConstraint(service)] } },

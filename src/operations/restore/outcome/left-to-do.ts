@@ -1,5 +1,5 @@
 // What people still have to do after a restore, with the commands for it.
-import { startConstraint, startLabel } from '../../../lab/swarm/service/hold.ts';
+import { releaseArguments, startConstraint, startLabel } from '../../../lab/swarm/service/hold.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf } from '../../../pipeline/deploy/session.ts';
 import { addedVolumes } from '../../../project/drill-file/targets.ts';
@@ -135,9 +135,6 @@ const typeExpectations = ({ request, placement: { machines, allowed } }: Restore
     }),
   );
 
-const typeRelease = (machine: Machine, service: string): string =>
-  dockerOn(machine, 'service', 'update', '--detach', '--constraint-rm', startConstraint(service), service);
-
 const typeStarts = (
   request: RestoreRequest,
   machine: Machine,
@@ -152,7 +149,7 @@ const typeStarts = (
             '--no-recreate',
             service.name,
           ])
-        : typeRelease(machine, service.fullName),
+        : dockerOn(machine, ...releaseArguments(service.fullName)),
     ),
   );
 
@@ -183,7 +180,7 @@ async function ofSwarm(plan: RestorePlan): Promise<Task[]> {
     ),
     ...withCommands(
       'Other services of the swarm are held back. Restore them with their own drills or, if they need no data, start them:',
-      held.sort().map((name) => typeRelease(manager, name)),
+      held.sort().map((name) => dockerOn(manager, ...releaseArguments(name))),
     ),
     ...replaceLostNodes(placement),
   ];

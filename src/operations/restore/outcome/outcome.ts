@@ -31,26 +31,36 @@ export const adviseOlderBackup = ({ name, finishedBefore = [] }: RestorePlan['re
     ? 'add --at with an earlier day to restore an older backup'
     : `restore an older backup of this project alone, with \`swarm-drill restore ${name} --at <day>\``;
 
-export function judgeChecks(
-  { request, gaps }: RestorePlan,
-  checks: readonly CheckResult[],
-): Pick<Outcome, 'result' | 'reason' | 'checks'> {
+export type Verdict = Pick<Outcome, 'reason' | 'checks'> & {
+  readonly result: Exclude<Outcome['result'], 'unfinished'>;
+};
+
+/** @param success what holds if no check has failed or is unproven */
+export function verdictOf(checks: readonly CheckResult[], success: string): Verdict {
   const failed = checks.find(({ result }) => result === 'fail');
   if (failed) return { checks, result: 'check-failed', reason: failed.differences[0] ?? failed.detail };
   const open = checks.find(({ result, required }) => result === 'unproven' && required);
   if (open) return { checks, result: 'unproven', reason: `${open.claim ?? open.name}: ${open.detail}` };
   const passed = countStatus(checks, 'pass');
   const skipped = countStatus(checks, 'not checked');
-  const data = request.only ? `the data of ${[...request.only].join(', ')}` : 'the data';
-  const except =
-    gaps.length > 0
-      ? `. Not restored, as the drill declares: ${gaps.map(({ name }) => name).join(', ')}`
-      : '';
   return {
     checks,
     result: 'restored',
-    reason: `${data} is back${request.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${skipped > 0 ? ` (${skipped} not checked)` : ''}${except}`,
+    reason: `${success}, and ${count(passed, 'check')} passed${skipped > 0 ? ` (${skipped} not checked)` : ''}`,
   };
+}
+
+export function judgeChecks(
+  { request: { only }, gaps }: RestorePlan,
+  checks: readonly CheckResult[],
+): Verdict {
+  const verdict = verdictOf(
+    checks,
+    only ? `the data of ${[...only].join(', ')} is back` : 'the data is back, the services run',
+  );
+  if (verdict.result !== 'restored' || gaps.length === 0) return verdict;
+  const names = gaps.map(({ name }) => name).join(', ');
+  return { ...verdict, reason: `${verdict.reason}. Not restored, as the drill declares: ${names}` };
 }
 
 export function stoppedBy(plan: RestorePlan, cause: unknown): Outcome {

@@ -8,11 +8,19 @@ interface Selection extends CheckContext {
   readonly runner: Runner;
   /** Default: all. */
   readonly stages?: readonly Stage[];
+  /** Default: all. */
+  readonly kinds?: readonly string[] | undefined;
 }
 
-export function selectChecks(restored: RestoredStacks, { runner, stages, ...context }: Selection): Check[] {
+export function selectChecks(
+  restored: RestoredStacks,
+  { runner, stages, kinds, ...context }: Selection,
+): Check[] {
   const rows = CHECKS.filter(
-    (row) => exemptionOf(row, runner) === undefined && (stages?.includes(row.stage) ?? true),
+    (row) =>
+      exemptionOf(row, runner) === undefined &&
+      (stages?.includes(row.stage) ?? true) &&
+      (kinds?.includes(row.kind) ?? true),
   );
   const ofRunner: CheckContext = {
     ...context,
