@@ -18,7 +18,7 @@ import { HISTORY_DAYS } from './real-backup.ts';
 import { readReportsSince, readResults, type Result, standingOf } from './results.ts';
 import { type Failures, listFailures } from './sections.ts';
 import { listSetUp } from './set-up.ts';
-import type { Instruction } from './steps.ts';
+import { type Instruction, listHeld } from './steps.ts';
 import { bandwidthOf } from './transfer.ts';
 
 export interface RecoveryPlan extends Failures {
@@ -65,6 +65,7 @@ export async function buildPlan(drills: readonly Drill[], options: PlanOptions):
     proven: ofStored?.proven,
     recent: recent.length > 0 ? recent : [ofStored?.last ?? []].flat(),
     bandwidth: bandwidthOf([...failures.map(({ job }) => job.read), ...(stored ? [stored.read] : [])]),
+    held: await listHeld(project),
   });
   const variables = sections.flatMap(({ procedure }) => Object.entries(procedure?.variables ?? {}));
   const stores = stored ? listStores(stored.read) : [];
@@ -99,7 +100,7 @@ function lacksStored({ failures: [{ job }] }: Project): string {
     relative(PROJECT, stack?.files[0] ?? ''),
     ...(stack?.project ? ['--compose'] : []),
   ]);
-  return `No step below can restore data yet: that needs a drill of your stored backup, and this project has none. Write it with \`${init} --from <address of the backup>\`, run it, and export this plan again.`;
+  return `No step below can restore data or run the checks yet: that needs a drill of your stored backup, and this project has none. Write it with \`${init} --from <address of the backup>\`, run it, and export this plan again.`;
 }
 
 function judgeStored(
@@ -116,7 +117,7 @@ function judgeStored(
     ...(word === '' ? [] : [`The stored backup is not proven. ${reason}`]),
     ...(read.runbook
       ? [
-          `${drill.name} restores with your runbook. Follow ${relative(PROJECT, read.runbook.file)} wherever a step runs \`swarm-drill restore\`.`,
+          `${drill.name} restores with your runbook. Follow ${relative(PROJECT, read.runbook.file)} wherever a step restores data with \`swarm-drill restore\`.`,
         ]
       : []),
     ...(last ? describeForecast(last) : []),

@@ -36,6 +36,8 @@ export interface RealBackup {
   readonly recent: readonly Report[];
   /** Between the nodes of production, in bytes a second. */
   readonly bandwidth: number;
+  /** Full names of the services that its restore holds back. */
+  readonly held: readonly string[];
 }
 
 export interface Failures {
@@ -123,7 +125,10 @@ function toSection(
     warnings: warnings.filter((one) => typeof one === 'string'),
     procedure:
       found &&
-      completeProcedure(found, project, { isWhole, restores: isWhole || report.artifacts.length > 0 }),
+      completeProcedure(found, project, {
+        isWhole,
+        held: isWhole || report.artifacts.length > 0 ? real.held : undefined,
+      }),
   };
 }
 

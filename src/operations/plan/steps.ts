@@ -1,7 +1,8 @@
 // Completes the steps of a job drill's report with what only the whole project shows: production's variables, its swarm state, and its backups.
-import { sidecarLines, withKnownVariables } from '../../drill-kinds/backup-job/recovery/start-lines.ts';
+import { releaseLines, withKnownVariables } from '../../drill-kinds/backup-job/recovery/start-lines.ts';
 import type { Procedure, ProcedureStep } from '../../pipeline/report/view/drill/procedure-view.ts';
 import { namedIn } from '../../pipeline/restore/swarm/file.ts';
+import { findSidecars } from '../../restorer/plan/sidecars.ts';
 import type { Project } from './project.ts';
 
 export type Instruction = Omit<ProcedureStep, 'number'>;
@@ -17,14 +18,14 @@ export const numbered = (steps: readonly Instruction[]): ProcedureStep[] =>
 interface Extent {
   /** Whether the recovery restores everything on new machines. */
   readonly isWhole: boolean;
-  /** Whether it restores any data. */
-  readonly restores: boolean;
+  /** Set if it restores any data: the full names of the services that the restore holds back. */
+  readonly held: readonly string[] | undefined;
 }
 
 export function completeProcedure(
   procedure: Procedure,
   project: Project,
-  { isWhole, restores }: Extent,
+  { isWhole, held }: Extent,
 ): Procedure {
   const { stored, unloaded } = project;
   const hasState = isWhole && stored !== undefined && namedIn(stored.read.drill) !== undefined;
@@ -32,7 +33,7 @@ export function completeProcedure(
   const hasVariables = stored ? Object.keys(stored.read.env).length > 0 : unloaded.length > 0;
   const steps = [
     ...(hasState ? fromSwarmState(procedure.steps) : procedure.steps),
-    ...(restores ? [resumeBackups(project)] : []),
+    ...(held ? [resumeBackups(project, held)] : []),
   ].map(({ note, line: written }) => {
     const line = withKnownVariables(written, hasVariables);
     return { line, note: hasVariables && line !== written ? `${note} ${ABOUT_VARIABLES}` : note };
@@ -49,8 +50,14 @@ function fromSwarmState([, restore, ...others]: readonly Instruction[]): Instruc
 }
 
 /** "Left to do" lists only the sidecars that the restore has stopped, and not those that were down before. */
-const resumeBackups = ({ failures: [{ job }] }: Project): Instruction =>
+const resumeBackups = ({ failures: [{ job }] }: Project, held: readonly string[]): Instruction =>
   instruction(
     'Last, once you trust the data, resume the backups: start the services that still wait under "Left to do", and any cron job or timer. Check that the next backup arrives.',
-    ...job.read.stacks.flatMap(sidecarLines),
+    ...job.read.stacks.flatMap((stack) => releaseLines(stack, held)),
   );
+
+/** Returns the full names of the services that the restore of either drill holds back. */
+export async function listHeld({ failures: [{ job }], stored }: Project): Promise<string[]> {
+  const ofStored = stored ? [...(await findSidecars(stored.read)).keys(), ...stored.read.leftOut] : [];
+  return [...(await findSidecars(job.read)).keys(), ...ofStored];
+}

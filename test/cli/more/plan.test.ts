@@ -253,6 +253,13 @@ test('only the steps of a failure that restores end with resuming the backups', 
   expect(section(plan, 'Power cut')).not.toContain('resume');
 });
 
+test('resuming the backups also starts a service that only the restore of the stored backup holds', async () => {
+  const leftOut = { ...STORED, 'leave-out': { ...STORED['leave-out'], web: 'it makes backups, too' } };
+  const files = { ...WITH_STORED, 'drills/shop.drill.yml': stringify(leftOut) };
+  const plan = await (await project({ runs: { [START]: JOBS }, files })).plan();
+  expect(section(plan, 'All nodes are lost')).toMatch(/--constraint-rm .* shop_web\n/);
+});
+
 test("a released report's `eval` stays only if production has variables", async () => {
   const line =
     '(values=$([ -z "$DRILL" ] || npx swarm-drill restore "$DRILL" --print-env) && eval "$values" && cd example && docker stack deploy)';

@@ -22,7 +22,12 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
     );
 
   const follow = (title: string, values: Record<string, string>) =>
-    typeSection(machine('m1'), plan, title, { ADDRESS: '172.31.250.10', ...values });
+    typeSection(machine('m1'), plan, title, {
+      ADDRESS: '172.31.250.10',
+      MANAGER_1: 'ann@m2',
+      MANAGER_2: 'ann@m3',
+      ...values,
+    });
 
   async function expectTheShop(dataNode: string, nodes: string): Promise<void> {
     const { root } = machine(dataNode);
@@ -55,7 +60,7 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
   test('total loss', async () => {
     expect(plan).toMatch(/All nodes are lost \|.*?\| about \d/);
     await rent('m1', 'm2', 'm3', 'w1');
-    await follow('All nodes are lost', { MANAGER_1: 'ann@m2', MANAGER_2: 'ann@m3', ...onWorker('w1') });
+    await follow('All nodes are lost', onWorker('w1'));
     await expectTheShop('w1', 'm1 m2 m3 w1');
   });
 
@@ -86,7 +91,12 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
   test('lost quorum', async () => {
     await Promise.all([machine('m2').burn(), machine('m3').burn()]);
     await rent('m4', 'm5');
-    await follow('The quorum is lost', { LOST: 'm2 m3', MANAGER_1: 'ann@m4', MANAGER_2: 'ann@m5' });
+    await follow('The quorum is lost', {
+      LOST: 'm2 m3',
+      MANAGER_1: 'ann@m4',
+      MANAGER_2: 'ann@m5',
+      ...onWorker('w2'),
+    });
     await expectTheShop('w2', 'm1 m4 m5 w2');
     const managers = await machine('m1').root.ok(
       "docker node ls --format '{{.ManagerStatus}}' | sort | xargs",

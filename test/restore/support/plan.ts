@@ -23,8 +23,8 @@ export async function drillAndPlan({ shared }: Hoster, ...options: string[]): Pr
   return plan;
 }
 
-/** Types the block of variables, these values, and then every command of the section. It confirms what a restore asks. */
-export function typeSection(
+/** Types the block of variables, these values, and then every command of the section. It confirms what a restore asks. @throws unless the checks pass */
+export async function typeSection(
   { root }: NewMachine,
   plan: string,
   title: string,
@@ -35,7 +35,9 @@ export function typeSection(
   if (commands.length === 0) throw new Error(`no commands below "${title}":\n${plan}`);
   const set = Object.entries(values).map(([name, value]) => `${name}='${value}'`);
   const confirm = 'npx() { command "$@" --yes; }';
-  return root.ok(
+  const said = await root.ok(
     ['cd /srv/shop', confirm, ...(sections.get('Before you start') ?? []), ...set, ...commands].join('\n'),
   );
+  if (!said.includes('Passed: the services run')) throw new Error(`no checks below "${title}":\n${said}`);
+  return said;
 }

@@ -144,10 +144,9 @@ export class Commands {
 
   /** @param isEarlier whether the newest backup is bad */
   restoreAll(isEarlier: boolean): StepOptions {
-    return this.#typed(
-      `Restore everything. ${AFTER_RESTORE} To practise while production runs, use \`--trial\` in place of \`--replace-production\`.`,
-      [this.#restoreLine(isEarlier ? ['--at "${LAST_GOOD:?}"'] : [])],
-    );
+    return this.#typed(`Restore everything. ${AFTER_RESTORE}`, [
+      this.#restoreLine(isEarlier ? ['--at "${LAST_GOOD:?}"'] : []),
+    ]);
   }
 
   follow({ file, fields }: PlannedRunbook): StepOptions {
@@ -174,7 +173,8 @@ export class Commands {
     );
   }
 
-  restoreOnly(targets: readonly string[]): StepOptions {
+  /** @param sidecars full names of the services that the restore holds back */
+  restoreOnly(targets: readonly string[], sidecars: readonly string[]): StepOptions {
     const only = commandLine(targets.flatMap((name) => ['--only', name]));
     if (this.#isAnyManager)
       return this.#typed(
@@ -182,22 +182,20 @@ export class Commands {
         [],
       );
     return this.#typed(`Restore ${targets.join(' and ')}. ${AFTER_RESTORE}`, [
-      [this.#restoreLine([only, '--set-aside']), ...this.#layout.stacks.flatMap(resumeLines)].join(' &&\n'),
+      [
+        this.#restoreLine([only, '--set-aside']),
+        ...this.#layout.stacks.flatMap((stack) => resumeLines(stack, sidecars)),
+      ].join(' &&\n'),
     ]);
   }
 
   check(): StepOptions {
-    return orchestratorOf(this.#layout).hasNodes
-      ? this.#typed(
-          'You are done when every node is ready, every service has its replicas, and the application responds.',
-          ['docker node ls && docker service ls'],
-        )
-      : this.#typed(
-          'You are done when every service runs, and the application responds.',
-          this.#layout.stacks.map(({ name }) =>
-            commandLine(['docker', 'ps', '--all', '--filter', `label=com.docker.compose.project=${name}`]),
-          ),
-        );
+    const { hasNodes } = orchestratorOf(this.#layout);
+    const nodes = this.#others.map((node) => `--node ${this.#addressOf(node)}`);
+    return this.#typed(
+      `Run the drill's checks, which change nothing. They must pass${hasNodes ? ', and every node must be ready' : ''}.`,
+      [...(hasNodes ? ['docker node ls'] : []), [RESTORE, '--check-only', ...nodes].join(' ')],
+    );
   }
 
   /** The nodes that a restore has to reach. A surviving manager without a constraint is like the one in use. */
@@ -208,13 +206,21 @@ export class Commands {
     return this.#layout.nodes.nodes.length === 1 ? [] : [...new Set([...this.#added, ...survivors])];
   }
 
+  /** All nodes but the one in use, since any of them may have a task. */
+  get #others(): PlannedNode[] {
+    const named = this.#named;
+    const rest = this.#layout.nodes.nodes.filter((node) => !named.includes(node));
+    const inUse = this.#first ?? rest[0];
+    return [...named, ...rest.filter((node) => node !== inUse)];
+  }
+
   /** With one lost node, people say which role it had. With more, they join so many of each role, and then label one. */
   #asksRole = (node: PlannedNode): boolean =>
     !this.#first && this.#added.length === 1 && hasOpenRole(node, this.#layout);
 
   #variableOf(node: PlannedNode): NodeVariable {
     const isByRole = this.#first !== undefined || this.#added.length > 1;
-    const among = this.#named.map(({ name }) => name);
+    const among = this.#others.map(({ name }) => name);
     const isNew = this.#first !== undefined || this.#added.includes(node);
     return variableOf(
       node.name,
@@ -270,7 +276,7 @@ export class Commands {
   ): StepOptions {
     const line = lines.join('\n');
     const ofNodes = [
-      ...this.#named.map((node) => this.#variableOf(node)),
+      ...this.#others.map((node) => this.#variableOf(node)),
       ...this.#layout.nodes.nodes
         .filter((node) => isPinned(node, this.#layout))
         .map(({ name }) => variableOf(name, [], this.#layout)),
@@ -312,4 +318,5 @@ const holdLine = (service: string): string =>
   commandLine(['docker', 'service', 'update', '-d', '--constraint-add', startConstraint(service), service]);
 
 const AWAIT_LEADER = 'until docker node ls; do sleep 2; done';
-const AFTER_RESTORE = 'Confirm the plan, and then follow the list "Left to do".';
+const AFTER_RESTORE =
+  'Confirm the plan, and then follow the list "Left to do". To practise on other machines while production runs, use `--trial` in place of `--replace-production`.';

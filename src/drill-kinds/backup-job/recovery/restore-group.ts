@@ -14,6 +14,7 @@ import {
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
 import { sessionOn } from '../../../restorer/found-backup.ts';
 import { restoreInLab, startWaiting } from '../../../restorer/lab/restore-in-lab.ts';
+import { findSidecars } from '../../../restorer/plan/sidecars.ts';
 import { step, withoutFacts } from '../../../support/trace.ts';
 import type { TargetGroup } from '../layout.ts';
 import type { TakenBackup } from '../take-backup.ts';
@@ -65,13 +66,14 @@ export async function restoreGroup(
       ? await context.recorder.pause('read the files that have survived', () => readSnapshot(session, files))
       : undefined;
   await vacateShares(session, group, commands);
+  const sidecars = await findSidecars(context.backup.read, context.backup.found);
   const restored =
     group.names.length === 0
       ? NOTHING
       : await step(
           `restore ${group.names.join(', ')}`,
           () => replaceData(session, group, context),
-          commands.restoreOnly(group.names),
+          commands.restoreOnly(group.names, [...sidecars.keys()]),
         );
   // The command that deploys a stack starts it, and so does the one that restores a part of a project.
   const hasCommand = !orchestratorOf(session).hasNodes && group.names.length === 0;

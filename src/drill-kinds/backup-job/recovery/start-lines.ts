@@ -1,9 +1,8 @@
 // The lines that start an application on real machines, with production's values of the variables in its compose files.
 import { dirname, isAbsolute, relative } from 'node:path';
-import { holdInComposeFile, startConstraint } from '../../../lab/swarm/service/hold.ts';
+import { holdInComposeFile, releaseArguments } from '../../../lab/swarm/service/hold.ts';
 import { DRILL_VARIABLE } from '../../../model/failure.ts';
-import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
-import { findNetworkUsers, findSidecarsOfStacks } from '../../../project/sidecars/of-stacks.ts';
+import type { StackFacts } from '../../../project/compose/facts.ts';
 import { commandLine, pathInShell } from '../../../support/program/shell.ts';
 import { PROJECT } from '../../../support/project.ts';
 
@@ -33,38 +32,23 @@ export function startLine(stack: StackFacts, held: readonly string[] = []): stri
   );
 }
 
-/** A restore starts only the containers that it has stopped. This starts the others, except the backup sidecars. */
-export function resumeLines(stack: StackFacts): string[] {
-  const waiting = waitingServices(stack);
-  const names = stack.services.flatMap((one) => (waiting.includes(one) ? [] : one.name));
+/**
+ * A restore starts only the containers that it has stopped. This starts the others.
+ * @param sidecars full names of the services that stay down
+ */
+export function resumeLines(stack: StackFacts, sidecars: readonly string[]): string[] {
+  const names = stack.services.flatMap(({ name, fullName }) => (sidecars.includes(fullName) ? [] : name));
   return stack.project && names.length > 0
     ? [composeUp(stack, ['--no-recreate', '--no-deps', ...names])]
     : [];
 }
 
-/** Starts the backup sidecars. It changes nothing for one that runs. */
-export function sidecarLines(stack: StackFacts): string[] {
-  const waiting = waitingServices(stack);
+/** Starts the services that a restore holds back. It changes nothing for one that runs. @param held full names */
+export function releaseLines(stack: StackFacts, held: readonly string[]): string[] {
+  const waiting = stack.services.filter(({ fullName }) => held.includes(fullName));
   if (!stack.project)
-    return waiting.map(({ fullName }) =>
-      commandLine([
-        'docker',
-        'service',
-        'update',
-        '-d',
-        '--constraint-rm',
-        startConstraint(fullName),
-        fullName,
-      ]),
-    );
+    return waiting.map(({ fullName }) => commandLine(['docker', ...releaseArguments(fullName)]));
   return waiting.length > 0 ? [composeUp(stack, ['--no-recreate', ...waiting.map(({ name }) => name)])] : [];
-}
-
-/** The backup sidecars, and the services that need the network of one. */
-function waitingServices(stack: StackFacts): ServiceFacts[] {
-  const sidecars = findSidecarsOfStacks([stack]);
-  const users = findNetworkUsers(stack, sidecars);
-  return stack.services.filter((one) => sidecars.has(one.fullName) || users.has(one));
 }
 
 const composeUp = (stack: StackFacts, words: readonly string[]): string =>

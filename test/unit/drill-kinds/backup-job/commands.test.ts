@@ -42,12 +42,28 @@ test('a lost quorum holds, labels and restores nothing, since production may hav
     const steps = [
       commands.removeLost(['shop_mail'], false),
       commands.join(),
-      commands.restoreOnly(['mail']),
+      commands.restoreOnly(['mail'], []),
     ];
     return steps.map(({ command }) => command?.line).join('\n');
   };
   expect(linesAfter('quorum-lost')).not.toMatch(/constraint-add|label-add|restore/);
   expect(linesAfter('data-node-lost')).toMatch(/constraint-add[^]*label-add mail=yes[^]*--only mail/);
+});
+
+test("the last step runs the drill's checks on every node but the one in use", () => {
+  const commands = new Commands(read, 'manager-lost');
+  commands.replacing(homeOf('shop_mail'));
+  const { line, variables = {} } = commands.check().command ?? {};
+  expect(line).toBe(
+    'docker node ls\nnpx swarm-drill restore "$DRILL" --check-only --node "ssh://$MANAGER_1" --node "ssh://$MANAGER_2"',
+  );
+  expect(Object.keys(variables)).toEqual(['DRILL', 'MANAGER_1', 'MANAGER_2']);
+});
+
+test('each step that replaces production says how to practise instead', () => {
+  const commands = new Commands(read, 'volume-removed');
+  for (const { command } of [commands.restoreAll(false), commands.restoreOnly(['mail'], [])])
+    expect(command?.note).toContain('`--trial` in place of `--replace-production`');
 });
 
 test('a replacement has to have the host name of a constraint', () => {
