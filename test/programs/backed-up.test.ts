@@ -149,6 +149,12 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       expect.arrayContaining([expect.objectContaining({ name: 'web:old' })]),
       expect.arrayContaining([expect.objectContaining({ name: 'web:new' })]),
     ]);
+
+    await write({
+      'drills/library.mjs': `export { backupDrill } from '${import.meta.resolve('../../src/index.ts')}';`,
+      'drills/indirect.drill.ts': text.replace('swarm-drill', './library.mjs'),
+    });
+    await expect(imagesOf('indirect', { at })).rejects.toThrow("so --at can't reach it");
   });
 
   test('are looked up with --at before `watch` opens a lab for their images', async () => {

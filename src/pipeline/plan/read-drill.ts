@@ -35,6 +35,7 @@ export interface ReadDrill extends Stacks {
   /** Stacks whose compose files are known: those of the drill or, if it names none, those in `runbook.place`. */
   readonly knownStacks: readonly StackFacts[];
   readonly images: readonly NamedImage[];
+  readonly overrides: Overrides;
 }
 
 interface ReadOptions {
@@ -72,7 +73,7 @@ export async function readDrill(
   const images = imagesOf({ ...read, stacks: knownStacks }, drill.images, base, drill.runbook?.pulls).map(
     (one) => (exactImages.has(one.name) ? { ...one, isExact: true } : one),
   );
-  return { ...read, stacks, file, base, drill, runbook, targets, knownStacks, images };
+  return { ...read, stacks, file, base, drill, runbook, targets, knownStacks, images, overrides };
 }
 
 /** Returns the same drill with other `from` fields. */

@@ -174,6 +174,17 @@ async function importDrill(file: string, overrides: Overrides): Promise<void> {
     readonly default?: unknown;
   };
   await declared;
+  if (!(overrides.at ?? overrides.images)) return;
+  const { readOf } = await import('../../drill-kinds/backup-drill.ts');
+  const drill = declaredDrills().findLast((one) => one.file === file);
+  // A drill whose backup lacks its compose files reports that when it runs.
+  const read = drill && (await Promise.try(readOf, drill).catch(() => undefined));
+  // Node.js itself loads a JavaScript module, which then gets the library without the overrides.
+  if (read && !(read.overrides.at ?? read.overrides.images))
+    throw usage(
+      `${relative(process.cwd(), file)} gets \`backupDrill\` through a JavaScript module, so ${overrides.images ? '--image' : '--at'} can't reach it`,
+      "Import it in the drill file itself: `import { backupDrill } from 'swarm-drill'`.",
+    );
 }
 
 /**
