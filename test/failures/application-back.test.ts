@@ -36,6 +36,19 @@ await testVariants({
     POWER_CUT,
     { '.power-cut': red('page-not-back', { port: 9000, before: 200, status: 500 }) },
   ),
+  // Port 9001 is a gateway that waits for longer than an error page may last, and port 9000 fails until then.
+  'slow-backend': starting(
+    `${HAS_FIXTURES} && end=$(($(date +%s) + 100))
+python3 -c "import http.server as h, threading, time
+for port, status in (9000, 500), (9001, 503):
+  def get(p, status=status): p.send_response(status if time.time() < \${end:-0} else 200); p.end_headers()
+  threading.Thread(target=h.HTTPServer(('', port), type('P', (h.BaseHTTPRequestHandler,), {'do_GET': get})).serve_forever).start()" &`.replaceAll(
+      '$',
+      '$$$$',
+    ),
+    POWER_CUT,
+    { '.power-cut': green() },
+  ),
   // Docker's own result would come after an hour.
   unhealthy: starting(
     `${HAS_FIXTURES} && touch /broken`,

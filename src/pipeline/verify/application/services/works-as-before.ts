@@ -1,14 +1,16 @@
 // Whatever worked before the failure of a backup job drill has to work after it.
-import { recoveryDeadline } from '../../../../drill/rto.ts';
+import { DEFAULT_LIMIT, isAhead, recoveryDeadline } from '../../../../drill/rto.ts';
 import type { Check } from '../../../../model/check.ts';
 import { type Finding, joinMessages } from '../../../../model/finding.ts';
 import { notChecked, observed } from '../../../../model/observation.ts';
-import { monotonic } from '../../../../support/clock.ts';
+import { monotonic, seconds } from '../../../../support/clock.ts';
+import { type Answer, waitUntil } from '../../../../support/poll.ts';
+import { findCrash } from '../../../deploy/running.ts';
 import type { Session } from '../../../deploy/session.ts';
 import { portsOf } from '../../expect/proposal.ts';
 import { CLIENT_ERROR, type Probes, SERVER_ERROR } from './probes.ts';
 import type { Before } from './seen.ts';
-import { startDeadlines } from './start-deadlines.ts';
+import { NO_DEADLINES } from './start-deadlines.ts';
 import { type Visit, visitServices } from './visit.ts';
 import { describeBack, found, IS_BACK } from './wording.ts';
 import { isAnswer, type Working } from './working.ts';
@@ -27,16 +29,41 @@ const asProbes = ({ service, isHealthy, ports }: Working): Probes => ({
 /** Waits until everything works again, and returns what does not. */
 export async function awaitBack(session: Session, working: readonly Working[]): Promise<Finding[]> {
   const startedAt = monotonic();
-  const before = (): Before => 'works';
-  const deadlines = startDeadlines({ startedAt }, before);
+  const deadline = recoveryDeadline(startedAt);
+  const all = working.map(({ service }) => service);
   const probes = new Map(working.map((one) => [one.service.fullName, asProbes(one)]));
-  const visits = await visitServices(
-    working.map(({ service }) => service),
-    // Whether they keep running is checked later, outside of the RTA.
-    { session, startedAt, before, deadlines, probes, answered: new Set(probes.keys()) },
-    { withPages: false, before, deadlines },
+  // A visit must end in time to notice a crash. Whether the services keep running is checked later, outside of the RTA.
+  const usual = { before: (): Before => 'works', deadlines: NO_DEADLINES };
+  const looking = { ...usual, session, startedAt, probes, answered: new Set(probes.keys()) };
+  let pending = working;
+  let wasStarting = true;
+  const look = async (): Promise<Answer<Finding[]>> => {
+    const services = pending.map(({ service }) => service);
+    const visits = await visitServices(services, looking, { ...usual, withPages: false });
+    const faults = pending.map((one, index) => listFaults(one, visits[index] as Visit));
+    pending = pending.filter((_, index) => faults[index]?.length);
+    const isStarting = isAhead(deadline) && visits.some(looksSlow) && !(await findCrash(session.swarm, all));
+    // A service may have failed only because another one was still starting, so it gets one more visit after that.
+    const goesOn = isStarting || wasStarting;
+    wasStarting = isStarting;
+    const [first] = faults.flat();
+    return first && goesOn ? { notYet: first.text } : { done: faults.flat() };
+  };
+  // This limit runs out only if the lab keeps failing.
+  const limit = seconds(Math.max(0, (deadline?.at ?? 0) - startedAt) + 2 * DEFAULT_LIMIT);
+  return waitUntil('the application', look, { limit });
+}
+
+const OF_GATEWAYS: readonly (number | null)[] = [502, 503, 504, null];
+
+/** Whether it looks like a slow start: no container yet, a closed port, a gateway without its backend, a health check in its start period. */
+function looksSlow({ seen, container, health, fronts }: Visit): boolean {
+  const { Status } = container?.inspection.State.Health ?? {};
+  return (
+    (seen.some(({ trouble }) => trouble) && Status !== 'unhealthy') ||
+    (health?.trouble !== undefined && Status === 'starting') ||
+    fronts.some((front) => typeof front !== 'string' && front.trouble && OF_GATEWAYS.includes(front.status))
   );
-  return working.flatMap((one, index) => (visits[index] ? listFaults(one, visits[index]) : []));
 }
 
 function listFaults(before: Working, { seen, container, health, fronts }: Visit): Finding[] {
