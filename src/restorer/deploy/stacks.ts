@@ -1,9 +1,9 @@
 // Stacks on a swarm. A constraint holds each service back until a label of its node says that the data is there.
-import type { ServiceSpec } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import type { ServiceFacts } from '../../project/compose/facts.ts';
 import { holdService, startLabel } from '../../lab/swarm/service/hold.ts';
 import { constrainServices, holdServices, releaseOn } from '../../pipeline/deploy/deploy.ts';
+import { editContainer, editMounts, mountAdded } from '../../pipeline/deploy/edit-container.ts';
 import { createExternals } from '../../pipeline/deploy/externals.ts';
 import { heldBack } from '../../pipeline/deploy/overlay.ts';
 import { homeOf, servicesOf, type Session } from '../../pipeline/deploy/session.ts';
@@ -13,7 +13,7 @@ import { waitUntil } from '../../support/poll.ts';
 import { listObjects } from '../../swarm-backup/engine/probe.ts';
 import { editMember } from '../../lab/swarm/membership.ts';
 import { listOfService, serviceOf } from '../../lab/swarm/service/containers.ts';
-import { editService, updateByForce } from '../../lab/swarm/service/edit-service.ts';
+import { updateByForce } from '../../lab/swarm/service/edit-service.ts';
 import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { stopContainers } from '../aside/containers.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -36,7 +36,8 @@ export function realStacks(plan: RestorePlan, session: Session): RealDeployment 
   const homes = new Map([...homesOf(placement)].filter(([service]) => isBound(service)));
   return {
     async deploy(values) {
-      if (request.only) return mountAdded(plan, session).then(() => []);
+      // Deploying a stack would update the other services, too.
+      if (request.only) return mountAdded(swarm, addedVolumes(request.targets)).then(() => []);
       const known = await listObjects(machine.engine);
       const lacking = values.filter(({ kind, name }) => !known[`${kind}s`].some((one) => one.name === name));
       await createExternals(swarm, withoutKnown(request.stacks, known), lacking);
@@ -78,35 +79,6 @@ export const tiedServices = (plan: RestorePlan): ServiceFacts[] =>
   servicesOf(holdingSidecars(plan.request)).filter(
     (one) => hasLocalData(plan, one.fullName) && membersFor(one, plan.placement.members).length > 1,
   );
-
-/** With `--only`, no stack is deployed: that would update the other services, too. */
-async function mountAdded({ request }: RestorePlan, { swarm }: Session): Promise<void> {
-  for (const [service, added] of addedVolumes(request.targets))
-    await editMounts(swarm, service, (mounts) => [
-      ...mounts.filter(({ Target }) => ![...added.values()].some((path) => path === Target)),
-      ...[...added].map(([Source, Target]) => ({ Type: 'volume' as const, Source, Target })),
-    ]);
-}
-
-type ContainerSpec = NonNullable<ServiceSpec['TaskTemplate']['ContainerSpec']>;
-type Mounts = NonNullable<ContainerSpec['Mounts']>;
-
-const editContainer = (
-  swarm: Session['swarm'],
-  service: string,
-  edit: (spec: ContainerSpec) => ContainerSpec,
-): Promise<unknown> =>
-  editService(swarm, service, ({ TaskTemplate: { ContainerSpec = {}, ...task }, ...spec }) => ({
-    ...spec,
-    TaskTemplate: { ...task, ContainerSpec: edit(ContainerSpec) },
-  }));
-
-const editMounts = (
-  swarm: Session['swarm'],
-  service: string,
-  edit: (mounts: Mounts) => Mounts,
-): Promise<unknown> =>
-  editContainer(swarm, service, (spec) => ({ ...spec, Mounts: edit(spec.Mounts ?? []) }));
 
 /** With `--only`, the services stay, and are held back. */
 async function endTasks(

@@ -23,9 +23,11 @@ import { sha256 } from '../../../support/sha256.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
 import { servicesOf } from '../../deploy/session.ts';
-import type { DumpTarget } from '../../../project/drill-file/targets.ts';
+import { addedVolumes, type DumpTarget } from '../../../project/drill-file/targets.ts';
 import { putDump } from '../../restore/load-dumps.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
+import { mountAdded } from '../../deploy/edit-container.ts';
+import { orchestratorOf } from '../../deploy/orchestrator.ts';
 import { fillServers } from '../../restore/fill-servers.ts';
 import { isPhysical, type LoadTarget } from '../../../project/drill-file/load-target.ts';
 import { countedServices } from './counted-services.ts';
@@ -243,6 +245,9 @@ export async function loadEarlier(
         counted.set(target.name, found);
       }
     }
+    // The restore has taken the copies of its backups off the services. The lab's file of a project still has them.
+    if (orchestratorOf(session).hasNodes)
+      await mountAdded(session.swarm, addedVolumes(inServers.loads.map(({ target }) => target)));
     const { entries } = await fillServers(session, inServers, scaled(DEFAULT_LIMIT));
     for (const [name, entry] of entries) counted.set(name, [entry.counted]);
   });
