@@ -15,6 +15,8 @@ export interface ComposeFiles {
   readonly hasLocalVolumes: boolean;
   /** Whether the machines are known to have all that the files need: images, devices, plugins and the like. */
   readonly areProvidedFor: boolean;
+  /** Full names of the services that the files of a project lack. */
+  readonly removed?: ReadonlySet<string>;
   constraintsOf(service: ServiceFacts): readonly string[];
   /** Returns the node that has to get the data of the service, if its constraints allow several. */
   homeOf?(service: ServiceFacts): string | undefined;

@@ -86,5 +86,7 @@ function withDependencies(request: RestoreRequest, services: readonly ServiceFac
   const wanted = services
     .flatMap((one) => [one, ...(one.inProject?.startsAfter ?? [])])
     .map(({ fullName }) => fullName);
-  return startedServices(request).filter(({ fullName }) => wanted.includes(fullName));
+  return startedServices(request).filter(
+    ({ fullName }) => wanted.includes(fullName) && !request.files.removed?.has(fullName),
+  );
 }

@@ -13,6 +13,7 @@ import type { ComposeFiles } from '../deploy/compose-files.ts';
 export const filesInLab = (session: Session): ComposeFiles => ({
   hasLocalVolumes: true,
   areProvidedFor: true,
+  removed: session.leftOut,
   constraintsOf: (service) => constraintsInLab(session, service),
   // A global service is not pinned, and the checks look for its data on this node.
   homeOf: ({ fullName }) => session.nodes.homes.get(fullName),
