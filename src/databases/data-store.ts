@@ -14,6 +14,8 @@ export interface DataStore extends Database {
   readonly mayBeCopied?: true;
   /** Whether a job can stop it while its process keeps running, so that a drill can't see that. */
   readonly stopsInProcess?: true;
+  /** Whether it keeps its data under its host name, so that a container with another name starts empty. */
+  readonly dependsOnHostname?: true;
   /** Returns what restores them; undefined unless that was tried with such a server. */
   tool?(service: Described): Tool | undefined;
   /** Set if a backup for `tool` may have only some of the server's databases or buckets. Returns their names. */

@@ -25,6 +25,7 @@ export const RABBITMQ: DataStore = {
   findBackups: called(/(?:definitions|rabbit)[^/]*\.json$/i),
   writtenBy: 'rabbitmqctl export_definitions',
   stopsInProcess: true,
+  dependsOnHostname: true,
   tool: () => IMPORT,
   // A client that comes first writes the cookie as root, and the server can't start then.
   isSetUp: ({ ports }) => ports.some((port) => !OF_ERLANG.includes(port)),

@@ -1,13 +1,18 @@
 // Fills the empty restore targets.
+import { dataStoreOf } from '../../databases/recognise.ts';
 import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
+import { listOfService } from '../../lab/swarm/service/containers.ts';
+import { isAlive } from '../../pipeline/deploy/containers.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
 import { restoreData, type RestoreOptions } from '../../pipeline/restore/restore-stacks.ts';
 import type { RestoredData } from '../../pipeline/restore/restored-data.ts';
+import type { ServiceFacts } from '../../project/compose/facts.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { step } from '../../support/trace.ts';
 import { addCommitted, claim } from '../aside/move-data.ts';
 import type { RealDeployment } from '../deploy/real-deployment.ts';
 import { ENGINE_DISK } from '../machine/look.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { RealSwarm } from '../machine/real-swarm.ts';
 import { runScript } from '../machine/run-script.ts';
 import type { Place } from '../plan/places.ts';
@@ -41,7 +46,7 @@ export async function fill(
     role === 'other' && targets.some((outer) => source !== outer.source && isWithin(source, outer.source));
   const remarks: string[] = [];
   const onRemark = (remark: string): void => void remarks.push(remark);
-  await copyProjectFiles(plan, () => create((place) => !isInner(place)), onRemark);
+  const copyOthers = await copyProjectFiles(plan, () => create((place) => !isInner(place)), onRemark);
   await Promise.all([
     ...plan.machines.map((one) => reachDirectly(one, swarm)),
     ...destinations.map(({ helper, seen }) =>
@@ -63,6 +68,7 @@ export async function fill(
     for (const { source } of seen.places)
       if (!Object.hasOwn(helper.record.filled, source)) await addCommitted(helper, source);
   await create(isInner);
+  await copyOthers();
   return { ...restored, differences: [...remarks, ...restored.differences] };
 }
 
@@ -92,6 +98,7 @@ export async function dropCopies(
       });
       // Without a volume of its own, the server has the data only as long as this container.
       if (!places.some(({ entries }) => entries.includes(target.name))) return;
+      if (await isBoundToContainer(machine, target.service)) return;
       await deployment.unmount(target.service, volume);
       await machine.engine.volumes.remove(volume).catch((error: unknown) => {
         // Compose passes it on to the new container if the image wants a volume there.
@@ -99,4 +106,12 @@ export async function dropCopies(
       });
     });
   }
+}
+
+/** Without `hostname` in the compose file, Docker names the host after the container. */
+async function isBoundToContainer({ engine }: Machine, service: ServiceFacts): Promise<boolean> {
+  if (!dataStoreOf(service)?.dependsOnHostname) return false;
+  const running = (await listOfService(engine, service.fullName)).filter(isAlive);
+  const inspections = await Promise.all(running.map(({ Id }) => engine.containers.inspect(Id)));
+  return inspections.some(({ Id, Config }) => Id.startsWith(Config.Hostname));
 }

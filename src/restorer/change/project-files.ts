@@ -1,5 +1,6 @@
 // Writes the compose files, `.env` and the files of secrets to the machine: those of the backup, and those of this computer if it is remote.
-import { createReadStream, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { posix } from 'node:path';
 import type { BackedUpFile } from '../../project/compose/facts.ts';
 import { isWithin } from '../../project/mounts/project.ts';
@@ -31,6 +32,7 @@ export async function putBackFiles({ request, places, placement }: RestorePlan):
 /**
  * Copies the files of Compose projects to a remote machine. The restore itself does not need them there, so a failure is only a remark.
  * @param createPlaces runs between the directories and the files: it copies a mounted directory only if that is missing
+ * @returns what copies the files inside of restore targets. Call it after those are filled: the backup's version has the right owner
  */
 export async function copyProjectFiles(
   {
@@ -42,7 +44,7 @@ export async function copyProjectFiles(
   }: RestorePlan,
   createPlaces: () => Promise<unknown>,
   onRemark: (remark: string) => void,
-): Promise<void> {
+): Promise<() => Promise<void>> {
   const files = await filesToCopy(request, machine);
   const remark = (error: unknown): void => {
     currentSignal().throwIfAborted();
@@ -54,7 +56,14 @@ export async function copyProjectFiles(
   );
   for (const path of directories) await createDirectory(machine, path, user).catch(remark);
   await createPlaces();
-  for (const file of files) await put(machine, file, user).catch(remark);
+  const copy = async (some: readonly BackedUpFile[] = []): Promise<void> => {
+    for (const file of some) await put(machine, file, user).catch(remark);
+  };
+  const { inside, outside } = Object.groupBy(files, ({ path }) =>
+    places.some(({ source, role }) => role === 'data' && isWithin(path, source)) ? 'inside' : 'outside',
+  );
+  await copy(outside);
+  return () => copy(inside);
 }
 
 const ROOT = '0:0';
@@ -94,6 +103,7 @@ async function createDirectory(machine: Machine, path: string, user: string): Pr
 /** @param user who runs Compose there, which reads all files that it does not mount @throws DrillError `script-failed` */
 async function put(machine: Machine, file: BackedUpFile, user: string): Promise<void> {
   const { path, here, mode, isMounted } = file;
+  await using source = await open(here);
   const differs = await runScript(machine, {
     purpose: `write ${path}`,
     text: PUT,
@@ -104,7 +114,7 @@ async function put(machine: Machine, file: BackedUpFile, user: string): Promise<
       String(statSync(here).size),
     ],
     writes: { '/parent': posix.dirname(path) },
-    input: createReadStream(here),
+    input: source.createReadStream(),
   });
   if (differs)
     throw labFailure(
