@@ -10,8 +10,10 @@ const inPython = (code: string) => ({
 });
 
 await testVariants({
+  // Both servers mount the backups, which are the data of neither.
   store: {
     stack(stack) {
+      changing({ db: { volumes: ['db:/var/lib/postgresql/data', '/mnt/backups:/backups'] } })(stack);
       stack.services['sessions'] = {
         image: 'valkey/valkey:8',
         volumes: ['sessions:/data', '/mnt/backups:/backups'],
@@ -58,6 +60,43 @@ await testVariants({
       disaster: { name: 'dropped', ...inPython("db.execute('DROP TABLE tags')"), restore: 'web' },
     },
     expected: { '.dropped': green('uploads', 'web') },
+  },
+  // The drill's own marker is beside the database file.
+  'sqlite-alone': {
+    stack: changing({ web: { volumes: ['uploads:/uploads', '/mnt/backups:/backups'] } }),
+    fields: {
+      ...AS_PROJECT,
+      nights: 1,
+      seed: [
+        inPython("db.executescript('CREATE TABLE tags (name); INSERT INTO tags VALUES (1)')"),
+        { in: 'db', sql: '../example/fixtures/shop.sql' },
+      ],
+      backup: [
+        { in: 'backup', command: 'sh /backup.sh' },
+        inPython("db.backup(sqlite3.connect('/backups/app.db'))"),
+      ],
+      restore: { db: { postgres: '/shop-*.sql' }, web: { sqlite: '/app.db', at: '/uploads/app.db' } },
+      disaster: { name: 'dropped', ...inPython("db.execute('DROP TABLE tags')"), restore: 'web' },
+    },
+    expected: { '.dropped': green('web') },
+  },
+  // The server has lost its container, and the restore loads nothing into it.
+  'cold-copy': {
+    script: () => `#!/bin/sh -e
+docker stop shop-db-1
+for name in db uploads; do
+  tar -czf /mnt/backups/$name.tar.gz -C "$(docker volume inspect -f '{{.Mountpoint}}' shop_$name)" .
+done
+docker start shop-db-1
+`,
+    fields: {
+      ...AS_PROJECT,
+      nights: 1,
+      backup: { run: '../example/backup.sh' },
+      restore: { db: { files: '/db.tar.gz' }, uploads: { files: '/uploads.tar.gz' } },
+      disaster: 'volume-removed',
+    },
+    expected: { '.volume-removed.db': green('db'), '.volume-removed.uploads': green('uploads') },
   },
   project: {
     stack: changing({ db: { volumes: ['./postgres:/var/lib/postgresql/data'] } }),

@@ -8,6 +8,7 @@ import { openGapsOf, refusalsOf } from '../../pipeline/report/view/drill/restore
 import { readHistory } from '../../records/history/history.ts';
 import { loadRules } from '../../records/nights/overview/status/rules.ts';
 import { usage } from '../../support/errors.ts';
+import { namesStacks } from '../../project/drill-file/definition.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { PROJECT } from '../../support/project.ts';
 import { listStores } from './stores.ts';
@@ -120,6 +121,11 @@ function judgeStored(
           `${drill.name} restores with your runbook. Follow ${relative(PROJECT, read.runbook.file)} wherever a step restores data with \`swarm-drill restore\`.`,
         ]
       : []),
+    ...(namesStacks(read.drill)
+      ? []
+      : [
+          `The steps with \`--check-only\` need your compose files: add \`stack\` or \`compose\` to ${drill.name}. Until then, check the application by hand.`,
+        ]),
     ...(last ? describeForecast(last) : []),
     ...failures[0].job.read.stacks.flatMap(({ name, files: [file] }) => {
       const own =

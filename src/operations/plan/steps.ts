@@ -52,7 +52,7 @@ function fromSwarmState([, restore, ...others]: readonly Instruction[]): Instruc
 /** "Left to do" lists only the sidecars that the restore has stopped, and not those that were down before. */
 const resumeBackups = ({ failures: [{ job }] }: Project, held: readonly string[]): Instruction =>
   instruction(
-    'Last, once you trust the data, resume the backups: start the services that still wait under "Left to do", and any cron job or timer. Check that the next backup arrives.',
+    'Last, once you trust the data, resume the backups: start the services that still wait under "Left to do", and any cron job or timer. Check that the next backup arrives. Skip this step after `--trial`.',
     ...job.read.stacks.flatMap((stack) => releaseLines(stack, held)),
   );
 

@@ -1,4 +1,5 @@
 // Plans what happens to the data in each restore target, or explains why the restore refuses.
+import { MARKER_PREFIX } from '../../pipeline/verify/baseline/files/manifest.ts';
 import { containerName } from '../../lab/containers/volume.ts';
 import { isWithoutServer } from '../../databases/recognise.ts';
 import { formatRoughly } from '../../support/size.ts';
@@ -50,7 +51,8 @@ function judgeOtherFiles({ only, targets }: RestoreRequest, place: SeenPlace): R
   const databases = own.flatMap(
     (one) => (one.kind === 'dump' && isWithoutServer(one.database) && one.file?.path) || [],
   );
-  const isOther = (path: string): boolean => !databases.some((one) => path.startsWith(one));
+  const isOther = (path: string): boolean =>
+    ![...databases, MARKER_PREFIX].some((one) => path.startsWith(one));
   if (
     own.length === 0 ||
     databases.length < own.length ||

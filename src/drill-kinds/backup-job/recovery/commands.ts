@@ -142,9 +142,13 @@ export class Commands {
     );
   }
 
-  /** @param isEarlier whether the newest backup is bad */
-  restoreAll(isEarlier: boolean): StepOptions {
-    return this.#typed(`Restore everything. ${AFTER_RESTORE}`, [
+  /** @param isEarlier whether the newest backup is bad @param shares the volumes on network storage that it fills */
+  restoreAll(isEarlier: boolean, shares: readonly string[] = []): StepOptions {
+    const ofShares = shares.map(
+      (name) =>
+        ` The drill has assumed that ${name} is lost, too. If that share still has data, the restore refuses, and says how to keep or remove it.`,
+    );
+    return this.#typed(`Restore everything. ${AFTER_RESTORE}${ofShares.join('')} ${PRACTISE}`, [
       this.#restoreLine(isEarlier ? ['--at "${LAST_GOOD:?}"'] : []),
     ]);
   }
@@ -318,5 +322,7 @@ const holdLine = (service: string): string =>
   commandLine(['docker', 'service', 'update', '-d', '--constraint-add', startConstraint(service), service]);
 
 const AWAIT_LEADER = 'until docker node ls; do sleep 2; done';
-const AFTER_RESTORE =
-  'Confirm the plan, and then follow the list "Left to do". To practise on other machines while production runs, use `--trial` in place of `--replace-production`.';
+const AFTER_RESTORE = 'Confirm the plan, and then follow the list "Left to do".';
+/** Only for new machines: the steps of other recoveries change what production uses, such as a share. */
+const PRACTISE =
+  'To practise on other machines while production runs, use `--trial` in place of `--replace-production`.';

@@ -7,6 +7,7 @@ import {
   inspectContainers,
   type StackContainer,
 } from '../../../pipeline/verify/baseline/stack/service-containers.ts';
+import { isShare } from '../../../restorer/plan/places.ts';
 import { usage } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import type { Seeded } from '../deploy-seeded.ts';
@@ -115,7 +116,12 @@ export class Recovery {
       const restore = (): Promise<RestoredWhole> =>
         restoreAll(this.session.swarm, this.backup, this.#recorder);
       const { commands, hasLaterBackup } = this;
-      const typed = read.runbook ? commands.follow(read.runbook) : commands.restoreAll(hasLaterBackup);
+      const shares = layout.groups
+        .flatMap(({ mounts }) => mounts.map(({ source }) => source))
+        .filter((source) => isShare(source, read.stacks));
+      const typed = read.runbook
+        ? commands.follow(read.runbook)
+        : commands.restoreAll(hasLaterBackup, shares);
       this.whole = await step('restore everything', restore, typed);
       this.session = this.whole.stacks.session;
       return;
@@ -125,7 +131,8 @@ export class Recovery {
     const group = joinGroups(groups ?? layout.groups);
     const { externals } = this.#seeded;
     const { backup, containers, commands } = this;
-    const context = { backup, externals, containers, commands, recorder: this.#recorder };
+    const storage = this.drill.storage.paths;
+    const context = { backup, externals, containers, storage, commands, recorder: this.#recorder };
     this.groups.push({ group, ...(await restoreGroup(this.session, group, context)) });
   }
 }

@@ -5,6 +5,7 @@ import { deploymentOf } from '../../../pipeline/deploy/deployment.ts';
 import type { ReadValue } from '../../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
 import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';
+import type { ReadDrill } from '../../../pipeline/plan/read-drill.ts';
 import type { RestoredData } from '../../../pipeline/restore/restored-data.ts';
 import { selectData } from '../../../pipeline/verify/baseline/job/data-set.ts';
 import { readSnapshot, type Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
@@ -41,6 +42,8 @@ interface Context {
   readonly externals: readonly ReadValue[];
   /** The containers just before the disaster. */
   readonly containers: readonly StackContainer[];
+  /** The volumes and bind mounts that hold the backup. */
+  readonly storage: readonly string[];
   readonly commands: Commands;
   readonly recorder: RestoreRecorder;
 }
@@ -73,7 +76,7 @@ export async function restoreGroup(
       : await step(
           `restore ${group.names.join(', ')}`,
           () => replaceData(session, group, context),
-          commands.restoreOnly(group.names, [...sidecars.keys()]),
+          commands.restoreOnly(group.names, [...sidecars.keys(), ...session.leftOut]),
         );
   // The command that deploys a stack starts it, and so does the one that restores a part of a project.
   const hasCommand = !orchestratorOf(session).hasNodes && group.names.length === 0;
@@ -98,13 +101,13 @@ function waitingFor(session: Session, group: TargetGroup, { found }: TakenBackup
 async function replaceData(
   whole: Session,
   group: TargetGroup,
-  { backup, containers, recorder }: Context,
+  { backup, containers, recorder, storage }: Context,
 ): Promise<Omit<RestoredGroup, 'group'>> {
   const { read, found } = backup;
   const session = sessionOn(read, { swarm: whole.swarm, found });
   const limit = recoveryLimit();
   let snapshot = NOTHING.snapshot;
-  const { data, waiting } = await restoreInLab(read, session, found, {
+  const { data, waiting } = await restoreInLab(withStorage(read, storage), session, found, {
     only: new Set(group.targets),
     limit,
     onArtifact: recorder.onArtifact,
@@ -112,7 +115,9 @@ async function replaceData(
     async beforeStart(restored) {
       const targets = read.targets.filter(({ name }) => group.targets.includes(name));
       const selected = selectData(backup.data, group, true);
-      snapshot = await readBeforeStart(restored, selected, { targets, recorder, only: group.servers });
+      // A restore of a project starts only the containers that it has stopped. The plan's next command starts the others.
+      const starting = orchestratorOf(session).hasNodes ? restored : session;
+      snapshot = await readBeforeStart(starting, selected, { targets, recorder, only: group.servers });
     },
   }).catch((error: unknown) => {
     throw nameLostData(error, found);
@@ -125,3 +130,12 @@ async function replaceData(
   );
   return { data, snapshot };
 }
+
+/** The drill of the stored backup has these targets. Without them, a server that mounts the storage would count it as its data. */
+const withStorage = (read: ReadDrill, storage: readonly string[]): ReadDrill => ({
+  ...read,
+  targets: [
+    ...read.targets,
+    ...storage.map((name) => ({ kind: 'empty' as const, name, reason: 'it holds the backup', services: [] })),
+  ],
+});

@@ -60,10 +60,12 @@ test("the last step runs the drill's checks on every node but the one in use", (
   expect(Object.keys(variables)).toEqual(['DRILL', 'MANAGER_1', 'MANAGER_2']);
 });
 
-test('each step that replaces production says how to practise instead', () => {
+test('only a restore on new machines says how to practise, and it names the shares that may have survived', () => {
   const commands = new Commands(read, 'volume-removed');
-  for (const { command } of [commands.restoreAll(false), commands.restoreOnly(['mail'], [])])
-    expect(command?.note).toContain('`--trial` in place of `--replace-production`');
+  expect(commands.restoreAll(false, ['shop_media']).command?.note).toMatch(
+    /assumed that shop_media is lost.*`--trial` in place of `--replace-production`/,
+  );
+  expect(commands.restoreOnly(['mail'], []).command?.note).not.toContain('--trial');
 });
 
 test('a replacement has to have the host name of a constraint', () => {
