@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { JobRunner } from '../src/runner/jobs/job-runner.ts';
+import { DrillPool } from '../src/runner/jobs/drill-pool.ts';
 import { measureEngines } from '../src/runner/jobs/engines.ts';
 import { resolveSettings } from '../src/runner/jobs/settings.ts';
 import { selectDrills } from '../src/runner/select/drill-files.ts';
@@ -41,7 +41,7 @@ async function runWith(
   try {
     const run = await resolveSettings({ reports, seed: 'bench' });
     const engines = await measureEngines([lab], drills, number);
-    const runner = new JobRunner({
+    const runner = new DrillPool({
       drills,
       engines,
       jobs: number,

@@ -9,7 +9,7 @@ import type { Drill } from '../drill/plan.ts';
 import type { RunOptions } from '../drill/runtime.ts';
 import type { RunObserver } from '../records/nights/observer.ts';
 import type { Seconds } from '../support/clock.ts';
-import { JobRunner } from './jobs/job-runner.ts';
+import { DrillPool } from './jobs/drill-pool.ts';
 import { defaultJobs, measureEngines } from './jobs/engines.ts';
 import { startAhead } from './jobs/idle-process.ts';
 import { openSeedFolders } from './jobs/seed-folders.ts';
@@ -171,7 +171,7 @@ export async function runInLabs(
     using following = followRun(run.directory, drills, view, lastTimes);
     // A drill that has shared a seed may have to run again, and the containers that `--keep` leaves would be in its way.
     await using seedFolders = await openSeedFolders(run.keep ? [] : drills);
-    const runner = new JobRunner({
+    const runner = new DrillPool({
       drills: jobs > 1 ? inStartOrder(drills, expectSeconds(drills, history)) : drills,
       engines,
       jobs,

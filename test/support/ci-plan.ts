@@ -1,10 +1,10 @@
 // What `ci init` plans for a project that has drills with every tag, and whose drills need nothing.
 import { findJobNeeds } from '../../src/records/nights/ci/job-needs.ts';
-import { type JobPlan, NIGHTLY, WEEKLY } from '../../src/records/nights/ci/job-plan.ts';
+import { type CiJob, NIGHTLY, WEEKLY } from '../../src/records/nights/ci/job-plan.ts';
 
 const needs = await findJobNeeds([], '.');
 
-export const PLAN: JobPlan = {
+export const PLAN: CiJob = {
   schedules: [NIGHTLY, WEEKLY],
   schedulesSmoke: false,
   needs,

@@ -14,7 +14,7 @@ import {
   projectFile,
 } from '../../support/project.ts';
 import { findCheckout } from '../../records/nights/ci/checkout.ts';
-import { type JobPlan, planJobs, planPullRequests } from '../../records/nights/ci/job-plan.ts';
+import { type CiJob, planJobs, planPullRequests } from '../../records/nights/ci/job-plan.ts';
 import { stepsForBackups } from '../../records/nights/ci/steps-for-backups.ts';
 import { stepsForPullRequests, stepsForTags } from '../../records/nights/ci/steps-for-tags.ts';
 import { findDrills } from '../../runner/select/drill-files.ts';
@@ -63,7 +63,7 @@ ciSubcommand
   });
 
 /** Writes evidence.yml if there is none. @returns what is left for the user to do */
-async function prepareSchedules(kind: CiKind, plan: JobPlan): Promise<string[]> {
+async function prepareSchedules(kind: CiKind, plan: CiJob): Promise<string[]> {
   const rules = await proposeRules(FILES, kind, plan);
   if (rules.written) console.log(`wrote ${projectFile(rules.written)}`);
   const [first = '', ...next] = CI[kind].next(plan.schedules);

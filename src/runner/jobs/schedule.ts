@@ -1,4 +1,4 @@
-// Decides which drill starts next, and on which engine. Pure: job-runner.ts starts it.
+// Decides which drill starts next, and on which engine. Pure: drill-pool.ts starts it.
 import type { Drill } from '../../drill/plan.ts';
 import type { Lab } from '../../lab/lab.ts';
 import type { LastResults } from '../../records/history/drill-history.ts';

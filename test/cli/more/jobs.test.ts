@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startDrillProcess } from '../../../src/runner/jobs/drill-process.ts';
-import { JobRunner } from '../../../src/runner/jobs/job-runner.ts';
+import { DrillPool } from '../../../src/runner/jobs/drill-pool.ts';
 import type { DrillEnd } from '../../../src/runner/jobs/messages.ts';
 import { completeJournal } from '../../../src/runner/jobs/post-mortem.ts';
 import type { TimeLimit } from '../../../src/runner/jobs/time-limit.ts';
@@ -79,7 +79,7 @@ function runnerFor(drills: readonly Drill[], jobs = 2, limit?: TimeLimit) {
   const print = (text: string): void => void printed.push(text);
   return {
     printed,
-    runner: new JobRunner({ drills, engines: [engine], jobs, limit, run: settings(), print }),
+    runner: new DrillPool({ drills, engines: [engine], jobs, limit, run: settings(), print }),
   };
 }
 

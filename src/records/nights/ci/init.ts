@@ -9,7 +9,7 @@ import { asReachedHere, isStartedByPath, PACKAGE, programFrom } from '../../../s
 import { commandLine } from '../../../support/program/shell.ts';
 import { writeAtomically } from '../../../support/write-file.ts';
 import { type Checkout, findCheckout } from './checkout.ts';
-import { type JobPlan, NIGHTLY } from './job-plan.ts';
+import { type CiJob, NIGHTLY } from './job-plan.ts';
 import { CI, CI_KINDS, type CiKind } from './kinds.ts';
 import {
   escapeForCrontab,
@@ -49,7 +49,7 @@ const valuesOfCheckout = ({ project, installed }: Checkout) => ({
 export async function renderTemplates(
   kind: CiKind,
   directory: string,
-  plan: JobPlan,
+  plan: CiJob,
 ): Promise<ReadonlyMap<string, string>> {
   const command = commandOf(kind, directory);
   // Where the Node.js of this machine is, for schedulers that do not know the PATH of a person.
@@ -95,13 +95,13 @@ const commandOf = (kind: CiKind, directory: string): string =>
 
 const SMOKE_RULE = '{ tag: smoke, every: 26h }';
 
-function frequenciesFor({ schedules, schedulesSmoke }: JobPlan): string {
+function frequenciesFor({ schedules, schedulesSmoke }: CiJob): string {
   const nightly = schedulesSmoke ? SMOKE_RULE : '{ tag: nightly, every: 26h }';
   return schedules.map((one) => `  - ${one === NIGHTLY ? nightly : '{ tag: weekly, every: 8d }'}`).join('\n');
 }
 
 const rulesFor = (
-  plan: JobPlan,
+  plan: CiJob,
 ): string => `# What people state about the drills: docs/reference/evidence.md explains all fields.
 frequency: # \`swarm-drill status\` and \`swarm-drill verify\` say when a drill has not recovered for longer
 ${frequenciesFor(plan)}
@@ -120,7 +120,7 @@ interface ProposedRules {
 }
 
 /** Writes evidence.yml for these schedules if there is none. */
-export async function proposeRules(directory: string, kind: CiKind, plan: JobPlan): Promise<ProposedRules> {
+export async function proposeRules(directory: string, kind: CiKind, plan: CiJob): Promise<ProposedRules> {
   const name = 'evidence.yml';
   const file = join(directory, name);
   const ping =
@@ -161,7 +161,7 @@ export async function proposeRules(directory: string, kind: CiKind, plan: JobPla
 export async function writeTemplates(
   kind: CiKind,
   directory: string,
-  { force, plan }: { readonly force: boolean; readonly plan: JobPlan },
+  { force, plan }: { readonly force: boolean; readonly plan: CiJob },
 ): Promise<string[]> {
   const files = await renderTemplates(kind, directory, plan);
   for (const [path, text] of files) {

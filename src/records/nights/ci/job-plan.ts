@@ -12,7 +12,7 @@ import type { Schedule } from './kinds.ts';
 export const NIGHTLY: Schedule = { tag: 'nightly', cron: '17 1 * * *' };
 export const WEEKLY: Schedule = { tag: 'weekly', cron: '47 3 * * 0' };
 
-export interface JobPlan {
+export interface CiJob {
   /** Empty for a check of pull requests alone. */
   readonly schedules: readonly Schedule[];
   /** No drill has the tag `nightly`, so the scheduled runs include the drills of pull requests. */
@@ -31,7 +31,7 @@ const withTag = (drills: readonly Drill[], tag: Tag): Drill[] =>
  * @param directory of the project
  * @throws DrillError `usage` if a scheduled job would select no drill
  */
-export async function planJobs(drills: readonly Drill[], directory: string): Promise<JobPlan> {
+export async function planJobs(drills: readonly Drill[], directory: string): Promise<CiJob> {
   const tagged = (tag: Tag): Drill[] => withTag(drills, tag);
   const smoke = tagged('smoke');
   const schedulesSmoke = smoke.length > 0 && tagged('nightly').length === 0;
@@ -55,7 +55,7 @@ export async function planJobs(drills: readonly Drill[], directory: string): Pro
 }
 
 /** Plans only the job for pull requests. @throws DrillError `usage` if it would select no drill */
-export async function planPullRequests(drills: readonly Drill[], directory: string): Promise<JobPlan> {
+export async function planPullRequests(drills: readonly Drill[], directory: string): Promise<CiJob> {
   const smoke = withTag(drills, 'smoke');
   if (smoke.length === 0)
     throw usage(

@@ -1,13 +1,13 @@
 // What a person has to do after `ci init` so that the jobs can read the backups of the drills, and send notifications.
 import { type JobNeeds, type SecretFile, secretsOf } from './job-needs.ts';
-import type { JobPlan } from './job-plan.ts';
+import type { CiJob } from './job-plan.ts';
 import type { CiKind } from './kinds.ts';
 import { variablesOf } from './template-values.ts';
 
 type WithCheckout = Exclude<CiKind, 'systemd' | 'cron'>;
 
 /** @returns a step each; none if the drills need nothing */
-export function stepsForBackups(kind: CiKind, { needs, notify }: JobPlan): string[] {
+export function stepsForBackups(kind: CiKind, { needs, notify }: CiJob): string[] {
   // Only the workflow of GitHub has to name them.
   const ofNotifications = kind === 'github' ? variablesOf(notify) : [];
   const fetching =

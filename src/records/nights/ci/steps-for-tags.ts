@@ -1,15 +1,15 @@
 // What a person has to know after `ci init` about the drills that each job selects.
-import { type JobPlan, NIGHTLY, WEEKLY } from './job-plan.ts';
+import { type CiJob, NIGHTLY, WEEKLY } from './job-plan.ts';
 import { CI, type CiKind } from './kinds.ts';
 
-export const stepsForTags = (kind: CiKind, plan: JobPlan): string[] => [
+export const stepsForTags = (kind: CiKind, plan: CiJob): string[] => [
   ...stepsForSchedules(kind, plan),
   ...(CI[kind].inCheckout ? stepsForPullRequests(kind, plan) : []),
 ];
 
 const regenerate = (kind: CiKind): string => `run \`swarm-drill ci init ${kind} --force\``;
 
-function stepsForSchedules(kind: CiKind, { schedules, schedulesSmoke, smoke }: JobPlan): string[] {
+function stepsForSchedules(kind: CiKind, { schedules, schedulesSmoke, smoke }: CiJob): string[] {
   const missing = [NIGHTLY, WEEKLY].filter((one) => !schedules.includes(one)).map(({ tag }) => tag);
   return [
     ...(schedulesSmoke
@@ -24,7 +24,7 @@ function stepsForSchedules(kind: CiKind, { schedules, schedulesSmoke, smoke }: J
   ];
 }
 
-export function stepsForPullRequests(kind: CiKind, { smoke, schedules }: JobPlan): string[] {
+export function stepsForPullRequests(kind: CiKind, { smoke, schedules }: CiJob): string[] {
   if (!smoke)
     return [
       `No drill has the tag smoke, so pull requests are not tested. To test them, add \`tags: [smoke]\` to a drill that needs no production secret, and ${regenerate(kind)}. ` +

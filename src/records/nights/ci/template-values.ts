@@ -1,11 +1,11 @@
 // What the templates of `ci init` say about a project's drills: schedules, programs, secrets and permissions.
 import type { NotifyTarget } from '../notify/config.ts';
 import { secretsOf } from './job-needs.ts';
-import { type JobPlan, NIGHTLY, WEEKLY } from './job-plan.ts';
+import { type CiJob, NIGHTLY, WEEKLY } from './job-plan.ts';
 import type { CiKind } from './kinds.ts';
 import { escapeScript } from './quoting.ts';
 
-export function valuesFor(kind: CiKind, { schedules, schedulesSmoke, needs, smoke, notify }: JobPlan) {
+export function valuesFor(kind: CiKind, { schedules, schedulesSmoke, needs, smoke, notify }: CiJob) {
   const hasTwoSchedules = schedules.length > 1;
   const ofRun = `\${{ inputs.tag || (github.event.schedule == '${WEEKLY.cron}' && 'weekly' || 'nightly') }}`;
   const files = secretsOf(kind, needs);

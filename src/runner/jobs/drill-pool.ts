@@ -18,7 +18,7 @@ import { nextToStart, type DrillEngine, type Running } from './schedule.ts';
 import { drillLimitOf, limitTime, STOPPING_LIMIT, type TimeLimit } from './time-limit.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 
-interface JobRunnerOptions {
+interface DrillPoolOptions {
   /** In the order in which they should start. */
   readonly drills: readonly Drill[];
   readonly engines: readonly DrillEngine[];
@@ -44,8 +44,8 @@ interface RunningDrill extends Running {
   readonly done: Promise<void>;
 }
 
-export class JobRunner {
-  readonly #options: JobRunnerOptions;
+export class DrillPool {
+  readonly #options: DrillPoolOptions;
   readonly #running = new Set<RunningDrill>();
   #waiting: readonly Drill[];
   /** Why an engine gets no more drills, by its address. */
@@ -65,7 +65,7 @@ export class JobRunner {
   readonly #unshared = new Set<string>();
   #isStopping = false;
 
-  constructor(options: JobRunnerOptions) {
+  constructor(options: DrillPoolOptions) {
     this.#options = options;
     this.#waiting = options.drills;
   }
