@@ -12,10 +12,11 @@ import { deploymentOf } from '../deploy/deployment.ts';
 import { awaitRunning, awaitServers, inRecovery, isNotRunning } from '../deploy/running.ts';
 import { hasNoApplication, type Session } from '../deploy/session.ts';
 import { USE_OTHER_IMAGE } from './chosen-server.ts';
-import type { LoadTarget } from '../../project/drill-file/load-target.ts';
+import { isTyped, type LoadTarget } from '../../project/drill-file/load-target.ts';
 import type { DumpTarget } from '../../project/drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { loadDump, openForServer } from './load-dumps.ts';
+import { awaitReplay } from './load/await-replay.ts';
 import { countWhenReady } from './load/count-service.ts';
 import { awaitSetUp, type LoadedByTool, loadWithTool, toolOf } from './load/load-with-tool.ts';
 import type { Artifacts, RestoredEntry } from './restored-data.ts';
@@ -72,6 +73,9 @@ export async function fillServers(
     ...artifacts.map(({ name, restore }) => step(`restore ${name}`, restore)),
     ...loads.map(async (one) => {
       const loaded = written.get(one) ?? (await runTool(one));
+      const { by, service } = one.target;
+      if (isTyped(by) && by.stopped && service.database === 'postgres')
+        await awaitReplay(session, service, limit);
       entries.set(one.target.name, { ...loaded, kind: 'load', ...(await countLoaded(session, one.target)) });
     }),
   ]);

@@ -46,3 +46,27 @@ test('only a copy of a running server is a doubt, and `accept` settles it', asyn
   );
   expect(outcome((await runDrills({ shop: file })).shop)).toMatch(/^recovered/);
 });
+
+test('the copy of the backup stays until a server has replayed the WAL from it', async () => {
+  await using shop = await Shop.open();
+  await shop.writeImages();
+  await shop.write('deploy/password', 'unused');
+  await cp(await makeBackups(postgresImage, 'postgres-archive'), join(shop.path, 'copies/archive'), {
+    recursive: true,
+  });
+  const db = {
+    image: COMPOSE.services.db.image,
+    environment: { POSTGRES_USER: 'shop', POSTGRES_HOST_AUTH_METHOD: 'trust' },
+    volumes: ['db-data:/var/lib/postgresql/data'],
+  };
+  await writeStack(shop, 'shop', { db });
+  const restore = `cd "$PGDATA" && tar -xf "$BACKUP/base.tar" && touch recovery.signal &&
+echo "restore_command = 'test -e $BACKUP/wal/%f && sleep 5 && cp $BACKUP/wal/%f %p'" >>postgresql.auto.conf`;
+  const file = await shop.writeDrill('shop', {
+    from: { directory: '../copies' },
+    restore: { db: { load: '/archive', with: restore, stopped: true } },
+    expect: [{ in: 'db', sql: 'select count(*) from orders', equals: 500 }],
+  });
+  const { shop: report } = await runDrills({ shop: file });
+  expect(outcome(report)).toMatch(/^recovered/);
+});
