@@ -173,7 +173,7 @@ export async function drillWays(
     Object.entries(ways).map(([service, way]) => make(service, way));
   await write('seed.sql', 'CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2);');
   await write(`${name}.yml`, {
-    name: 'shop',
+    ...(!('stack' in fields) && { name: 'shop' }),
     services: Object.fromEntries(
       map((one, { server }) => [one, { ...server.service, volumes: [`${one}-data:${server.data}`] }]),
     ),

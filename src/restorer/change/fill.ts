@@ -108,10 +108,13 @@ export async function dropCopies(
   }
 }
 
-/** Without `hostname` in the compose file, Docker names the host after the container. */
+/** Without `hostname` in the compose file, Docker names the host after the container. A template may name it after the task. */
 async function isBoundToContainer({ engine }: Machine, service: ServiceFacts): Promise<boolean> {
   if (!dataStoreOf(service)?.dependsOnHostname) return false;
   const running = (await listOfService(engine, service.fullName)).filter(isAlive);
   const inspections = await Promise.all(running.map(({ Id }) => engine.containers.inspect(Id)));
-  return inspections.some(({ Id, Config }) => Id.startsWith(Config.Hostname));
+  return inspections.some(({ Id, Config: { Hostname, Labels } }) => {
+    const task = Labels['com.docker.swarm.task.id'];
+    return Id.startsWith(Hostname) || (task !== undefined && Hostname.includes(task));
+  });
 }

@@ -1,5 +1,5 @@
 // Copies of the files of servers without SQL. The drill does not write to these.
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import { IMAGES } from '../../stores/support/servers.ts';
 import { copyOf, drillWays, expectWays, type Server, TAR } from '../../support/busy-jobs.ts';
@@ -10,6 +10,8 @@ import { needs } from '../../support/needs.ts';
 const project = await createJobProject();
 
 const images = Object.values(IMAGES);
+const writeArchive = () =>
+  cached(`test-images/stores@${keyOf(images)}`, (path) => writeImageArchive(images, path));
 
 const MONGO: Server = {
   service: { image: 'mongo:8' },
@@ -40,9 +42,29 @@ test(
       'etcd-paused': copyOf(ETCD, `docker pause $c; ${TAR}; docker unpause $c`, 'no-live-copy'),
       'etcd-stopped': copyOf(ETCD, `docker stop $c; ${TAR}; docker start $c`, 'no-live-copy'),
     };
-    const archive = await cached(`test-images/stores@${keyOf(images)}`, (path) =>
-      writeImageArchive(images, path),
-    );
-    expectWays(await drillWays(project, 'stores', ways, { images: archive }), ways);
+    expectWays(await drillWays(project, 'stores', ways, { images: await writeArchive() }), ways);
+  },
+);
+
+test(
+  'a stack whose server is replaced after its own tool has loaded it recovers',
+  needs('micromamba'),
+  async () => {
+    const etcd = { ...ETCD.service, deploy: { update_config: { order: 'start-first' } } };
+    const job = 'docker exec $c etcdctl snapshot save /tmp/snapshot.db; docker cp $c:/tmp/snapshot.db $o/';
+    const way = {
+      server: { ...ETCD, service: etcd, seed: { command: 'until etcdctl put order 1; do sleep 1; done' } },
+      job: `c=$(docker ps --quiet --filter name=shop_etcd); ${job}`,
+      restore: ['load', 'snapshot.db'] as const,
+      sees: [],
+    };
+    const fields = {
+      compose: undefined,
+      stack: { shop: '../snapshot.yml' },
+      images: await writeArchive(),
+      nights: 1,
+    };
+    const report = await drillWays(project, 'snapshot', { etcd: way }, fields);
+    expect(report.verdict, report.reason).toBe('recovered');
   },
 );

@@ -1,6 +1,6 @@
 // Restores the job's backup with the code of the nightly drill, and reads the result before the application
 // can change it.
-import { runsSql } from '../../../databases/recognise.ts';
+import { isCountable, runsSql } from '../../../databases/recognise.ts';
 import type { RestoreRecorder } from '../../../drill/job-plan.ts';
 import { patientLimit } from '../../../drill/rto.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
@@ -60,7 +60,7 @@ export async function restoreAll(
 const READING = 'read the restored data';
 
 const serversOf = (session: Session): ServiceFacts[] =>
-  servicesToStart(session).filter(({ database }) => database !== undefined);
+  servicesToStart(session).filter((one) => one.database !== undefined || isCountable(one));
 
 /**
  * Reads the restored data. First starts the servers that no dump was loaded into, because these don't run yet.
