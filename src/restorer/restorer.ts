@@ -61,14 +61,16 @@ const bySwarmDrill = (read: ReadDrill): Restorer => ({
   async prepare(session, found) {
     const { swarm } = session;
     const rows = await proveLost(session, found.stored);
-    if (isRestorable(read)) await provideClone(session);
     if (found.swarm) return [await dissolve(swarm, found.swarm), ...rows];
+    if (isRestorable(read)) await provideClone(session, found.stored);
     for (const { name, labels } of read.nodes.nodes) await swarm.label(name, labels);
     return rows;
   },
   async restore(session, found, { beforeStart, ...hooks }) {
     const limit = recoveryLimit(read.drill.rto);
     if (isRestorable(read)) {
+      // Not earlier: the restore of the swarm empties /run, and briefly runs production's tasks.
+      if (found.swarm) await provideClone(session, found.stored);
       const { data, waiting } = await restoreInLab(read, session, found, { ...hooks, limit, beforeStart });
       await startWaiting(session, waiting, limit);
       return { data };

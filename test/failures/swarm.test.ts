@@ -5,6 +5,7 @@ import { changing, green, on, red, testVariants } from './support/variants.ts';
 const TWO_NODES = { managers: 1, workers: 1 };
 const AT_DB = { service: 'db', at: expect.stringMatching(/stack\.yml, line 2$/) };
 const TYPO = { name: 'typo', in: 'db', command: 'psql -U shop -c "DROP TABLE orders"', restore: 'db' };
+const WITH_LEDGER = `${TYPO.command} && createdb -U shop ledger && psql -U shop ledger -c "CREATE TABLE entries AS SELECT 1"`;
 
 await testVariants({
   'two-data-nodes': {
@@ -32,10 +33,7 @@ await testVariants({
   refused: {
     fields: {
       nights: 1,
-      disaster: {
-        ...TYPO,
-        command: `${TYPO.command} && createdb -U shop ledger && psql -U shop ledger -c "CREATE TABLE entries AS SELECT 1"`,
-      },
+      disaster: { ...TYPO, command: WITH_LEDGER },
     },
     expected: {
       '.typo': {
@@ -44,6 +42,19 @@ await testVariants({
           expect(reason).toMatch(/^`swarm-drill restore` would refuse: db: also has 1 database \(ledger\)/),
       },
     },
+  },
+  // The same database, but nobody needs it.
+  disposable: {
+    fields: {
+      nights: 1,
+      restore: {
+        db: { postgres: '/shop-*.sql' },
+        'db/ledger': { empty: 'test data' },
+        uploads: { files: '/uploads-*.tar.gz' },
+      },
+      disaster: { ...TYPO, command: WITH_LEDGER },
+    },
+    expected: { '.typo': green('db') },
   },
   'excluded-table': {
     script: (text) => text.replace('pg_dump', 'pg_dump --exclude-table-data=orders'),

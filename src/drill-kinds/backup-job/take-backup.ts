@@ -111,7 +111,8 @@ export async function findInCopy(
 ): Promise<Pick<TakenBackup, 'read' | 'found'>> {
   const read = withSources(drill.read, drill.storage.localDrill(copy));
   // A directory that the backup restores must not get its files from the working tree.
-  const restored = read.targets.flatMap(copiesOf);
+  const ofServers = drill.layout.groups.flatMap(({ mounts }) => mounts.filter(({ server }) => server));
+  const restored = [...read.targets.flatMap(copiesOf), ...ofServers.map(({ source }) => source)];
   const ofProject = drill.ofProject
     .filter(({ path }) => !restored.some((one) => isWithin(path, one)))
     .map((one) => ({ ...one, except: [...one.except, ...restored] }));

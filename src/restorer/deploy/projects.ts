@@ -20,8 +20,9 @@ export function realProjects(plan: RestorePlan, session: Session): RealDeploymen
   const starts = new Map<ServiceFacts, Start>();
   const up = async (stack: StackFacts, words: readonly string[], without?: string): Promise<void> => {
     const there = (await engine.volumes.list()).map(({ Name }) => Name);
+    const services = stack.services.filter(({ fullName }) => !request.files.removed?.has(fullName));
     const overlay = overlayOf(
-      stack,
+      { ...stack, services },
       session.addedVolumes,
       (volume) => volume !== without && there.includes(volume),
     );

@@ -1,10 +1,12 @@
 // The compose files as the lab has changed them, and what a new machine has before a restore begins.
+import { posix } from 'node:path';
 import type { Node } from '../../lab/swarm/node/node.ts';
 import { deployStack, isPinnedInLab } from '../../pipeline/deploy/deploy.ts';
 import { createBindSources } from '../../pipeline/deploy/host-files.ts';
 import { copyObjectFiles } from '../../pipeline/deploy/project/project-deployment.ts';
 import { runCompose } from '../../pipeline/deploy/project/run-compose.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
+import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
 import type { ServiceFacts } from '../../project/compose/facts.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { labFailure } from '../../support/errors.ts';
@@ -34,15 +36,25 @@ function constraintsInLab(session: Session, service: ServiceFacts): string[] {
 }
 
 /** Gives empty nodes what an operator brings to a new machine: a clone of the project, and the paths of the host that services mount. */
-export async function provideClone(session: Session): Promise<void> {
-  const { swarm, stacks, ofProject = [], restoredFiles = [], copied = [] } = session;
+export async function provideClone(session: Session, stored: readonly StoredTarget[]): Promise<void> {
+  const { swarm, stacks, ofProject = [], restoredFiles = [] } = session;
+  const targets = stored.map(({ target }) => target);
+  const copied = targets.flatMap((one) => (one.kind === 'files' ? one.source : []));
   // The backup may bring these, also as files.
   const inner = stacks
     .flatMap(({ services }) => services.flatMap(({ mounts }) => mounts.map(({ source }) => source)))
     .filter((source) => copied.some((outer) => source !== outer && isWithin(source, outer)));
+  const restored = [
+    ...restoredFiles,
+    ...inner,
+    ...targets.flatMap((one) =>
+      one.kind === 'dump' && one.file ? posix.join(one.file.volume, one.file.path) : [],
+    ),
+    ...stacks.flatMap(({ backedUp }) => backedUp?.files.map(({ path }) => path) ?? []),
+  ];
   const provide = async (node: Node): Promise<void> => {
     for (const stack of stacks) {
-      await createBindSources(node, stack, { ofProject, restored: [...restoredFiles, ...inner] });
+      await createBindSources(node, stack, { ofProject, restored });
       // The restore puts back those of the backup.
       if (stack.project && !stack.backedUp) await copyObjectFiles(node, stack);
     }

@@ -30,7 +30,7 @@ import { openLabMachines } from './lab-machines.ts';
 export interface LabRestore extends Omit<FillingOptions, 'hasDigests'> {
   /** The names of the targets, as for `--only … --set-aside`. Default: all, on empty nodes. */
   readonly only?: ReadonlySet<string>;
-  /** Runs after the restore, before the application starts. Its session starts services as the restore does. */
+  /** Runs after the restore, before the application starts. Its session can start the database servers. */
   readonly beforeStart?: ((session: Session) => Promise<void>) | undefined;
 }
 
@@ -52,7 +52,8 @@ export async function restoreInLab(
     only ? [] : prepareFiles(lab, found),
   ]);
   const { request, session, deployment, data, remarks } = await runSteps(plan, options);
-  await beforeStart?.({ ...lab, deployment, composeUp: session.composeUp });
+  // In a project, the restore leaves some servers to the operator: one that has lost its container, or that looks like a sidecar.
+  await beforeStart?.(orchestratorOf(lab).hasNodes ? { ...lab, deployment } : lab);
   await startOthers(session, options.limit);
   const started = startedServices(request).map(({ fullName }) => fullName);
   return {
@@ -98,7 +99,11 @@ function requireAgreed(plan: RestorePlan): RestorePlan {
         hint: refusal.fix,
       })
     );
-  const homeless = plan.placement.homeless.map(({ name }) => name);
+  const homeless = plan.placement.homeless
+    .filter(({ fullName }) =>
+      plan.request.found.stored.some(({ target }) => target.services.includes(fullName)),
+    )
+    .map(({ name }) => name);
   if (homeless.length > 0)
     throw labFailure(`no node of the lab can run ${homeless.join(', ')}`, { code: 'no-node' });
   return plan;

@@ -42,12 +42,20 @@ export async function findOtherDatabases(
     machines
       .flatMap((seen) => findExisting(service, backups, seen) ?? [])
       .map(async (server) => {
-        const databases = await listDatabases(server);
+        const databases = (await listDatabases(server))?.filter(
+          (name) => !isDisposable(request, service, name),
+        );
         return { service, names: databases && (await findNotRestored(databases, backups)) };
       }),
   );
   return (await Promise.all(all)).filter(({ names }) => names?.length !== 0);
 }
+
+const isDisposable = ({ targets }: RestoreRequest, service: ServiceFacts, database: string): boolean =>
+  targets.some(
+    ({ kind, name }) =>
+      kind === 'empty' && [service.name, service.fullName].some((one) => name === `${one}/${database}`),
+  );
 
 /** Returns undefined if the machine has no such server, or only what an earlier attempt has left of it. */
 function findExisting(
@@ -71,7 +79,7 @@ function findExisting(
   return sources.length > 0 || running !== undefined ? { service, machine, running, sources } : undefined;
 }
 
-/** Returns undefined if a command of the user's restores the backup. A dump is read only while a database is unaccounted for. */
+/** Returns undefined if it can't tell, as for a command of the user's. A dump is read only while a database is unaccounted for. */
 async function findNotRestored(
   databases: readonly string[],
   backups: readonly Backup[],
@@ -84,7 +92,19 @@ async function findNotRestored(
     if (target.kind === 'dump' && item.kind === 'file')
       left = await findNotInDump(left, (await openStoredDump(item)).stream);
   }
-  return left;
+  // The one that is left may be the image's own, whose name the compose file does not show.
+  return left.length === 1 && backups.some(loadsIntoUnnamed) ? undefined : left;
+}
+
+function loadsIntoUnnamed({ target }: Backup): boolean {
+  const { environment } = target.service;
+  const withFiles = Object.entries(environment).map(
+    ([name, value]) => [name.replace(/_FILE$/, ''), value] as const,
+  );
+  const named = ownDatabaseOf({ ...target.service, environment: Object.fromEntries(withFiles) });
+  return (
+    target.kind === 'dump' && target.databaseName === undefined && named !== ownDatabaseOf(target.service)
+  );
 }
 
 /** Returns the databases of a backup that are known without reading all of it. */

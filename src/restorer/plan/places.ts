@@ -145,20 +145,22 @@ function filledBy(target: StoredKind, request: RestoreRequest, isMountedFile: bo
   ];
 }
 
-/** A server may keep its data in any place that it can write to, unless the drill says what else that place is. */
+/** A server may keep its data in any place outside /etc that it can write to, unless the drill says what else that place is. */
 function mayGetData(
   service: ServiceFacts,
   { source, target, readOnly }: MountFacts,
   request: RestoreRequest,
 ): boolean {
-  if (readOnly || isOfHost(source)) return false;
+  if (readOnly || isOfHost(source) || request.found.ofProject.some(({ path }) => path === source))
+    return false;
   if (isDataDirectory(service, target)) return true;
+  if (isWithin(target, '/etc')) return false;
   const stack = stackOf(service, request);
   const place = findKept(stack).find(({ name }) => name === source);
   const hasOwnEntry = request.targets.some(
     (one) => !('service' in one) && place && isAbout(one, place, stack),
   );
-  return !hasOwnEntry && !request.found.ofProject.some(({ path }) => path === source);
+  return !hasOwnEntry;
 }
 
 function usedBy(service: ServiceFacts, request: RestoreRequest): Use[] {

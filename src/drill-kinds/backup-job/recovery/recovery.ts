@@ -131,7 +131,7 @@ export class Recovery {
     const group = joinGroups(groups ?? layout.groups);
     const { externals } = this.#seeded;
     const { backup, containers, commands } = this;
-    const storage = this.drill.storage.paths;
+    const storage = [...this.drill.storage.paths, ...(this.drill.declarations.storagePaths ?? [])];
     const context = { backup, externals, containers, storage, commands, recorder: this.#recorder };
     this.groups.push({ group, ...(await restoreGroup(this.session, group, context)) });
   }

@@ -42,7 +42,7 @@ interface Context {
   readonly externals: readonly ReadValue[];
   /** The containers just before the disaster. */
   readonly containers: readonly StackContainer[];
-  /** The volumes and bind mounts that hold the backup. */
+  /** The mounts and subdirectories that hold the backup. */
   readonly storage: readonly string[];
   readonly commands: Commands;
   readonly recorder: RestoreRecorder;
@@ -115,9 +115,7 @@ async function replaceData(
     async beforeStart(restored) {
       const targets = read.targets.filter(({ name }) => group.targets.includes(name));
       const selected = selectData(backup.data, group, true);
-      // A restore of a project starts only the containers that it has stopped. The plan's next command starts the others.
-      const starting = orchestratorOf(session).hasNodes ? restored : session;
-      snapshot = await readBeforeStart(starting, selected, { targets, recorder, only: group.servers });
+      snapshot = await readBeforeStart(restored, selected, { targets, recorder, only: group.servers });
     },
   }).catch((error: unknown) => {
     throw nameLostData(error, found);

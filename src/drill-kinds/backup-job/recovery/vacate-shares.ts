@@ -1,5 +1,4 @@
 // A restore never sets the data of a network share aside, since other hosts may use it. The operator moves it away first.
-import type { Volume } from '../../../lab/containers/volume.ts';
 import { completedOutput } from '../../../lab/engine/process.ts';
 import { serviceOf } from '../../../lab/swarm/service/containers.ts';
 import { isAlive, listOwn } from '../../../pipeline/deploy/containers.ts';
@@ -16,29 +15,21 @@ import { type Commands, MOVE_AWAY } from './commands.ts';
 
 export async function vacateShares(session: Session, group: TargetGroup, commands: Commands): Promise<void> {
   const mounts = group.mounts.filter(({ source }) => isShare(source, session.stacks));
-  const all = await locateCopies(session, mounts);
-  const filled = await Promise.all(all.map(hasData));
-  const copies = all.filter((_, index) => filled[index]);
-  if (copies.length === 0) return;
-  const names = [...new Set(copies.map(({ name }) => name))];
+  const names = [...new Set(mounts.map(({ source }) => source))];
+  if (names.length === 0) return;
   const users = servicesOf(session)
     .filter((service) => mountedBy(service, session.stacks).some((one) => names.includes(one)))
     .map(({ fullName }) => fullName);
   const vacate = async (): Promise<void> => {
+    // Also if the share is empty now: a service that restarts would write to it.
     await withoutFacts(() => stopUsers(session, users));
-    for (const { node, name } of copies) {
+    for (const { node, name } of await locateCopies(session, mounts)) {
       const argv = ['sh', '-c', MOVE_AWAY, name];
       const volumes = { [name]: '/share', '/var/lib/docker/aside': '/aside' };
       await completedOutput(await node.startTool({ argv, volumes }), { argv, where: node.name });
     }
   };
   await step(`move the data off ${names.join(', ')}`, vacate, commands.vacate(names, users));
-}
-
-async function hasData({ node, name }: Volume): Promise<boolean> {
-  const argv = ['find', '/share', '-mindepth', '1', '-printf', 'x', '-quit'];
-  const running = await node.startTool({ argv, volumes: { [name]: '/share:ro' } });
-  return (await completedOutput(running, { argv, where: node.name })) !== '';
 }
 
 async function stopUsers(session: Session, users: readonly string[]): Promise<void> {
