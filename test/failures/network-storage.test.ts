@@ -1,4 +1,5 @@
 // Data on network storage survives the loss of a node: the drill does not restore it, and no command of the report does.
+// A share that has lost its data is vacated, and then restored.
 import { expect } from 'vitest';
 import { changing, type Expected, green, on, type Stack, testVariants } from './support/variants.ts';
 
@@ -28,6 +29,18 @@ await testVariants({
     stack: storing({}, NFS),
     fields: { nodes: TWO_NODES, disaster: 'data-node-lost' },
     expected: { '.data-node-lost.manager-1': restoring('db') },
+  },
+  // Swarm restarts the server, which would fill the empty share again before the restore.
+  'removed-share': {
+    stack: storing(NFS, {}),
+    fields: { nights: 1, disaster: 'volume-removed' },
+    expected: {
+      '.volume-removed.db': {
+        verdict: 'recovered',
+        more: (report) => expect(JSON.stringify(report)).toContain('move the data off shop_db'),
+      },
+      '.volume-removed.uploads': restoring('uploads'),
+    },
   },
   // The database recovers from its crash on the new node.
   'all-shared': {
