@@ -1,5 +1,5 @@
 // Changes services. Swarm writes to them, too, such as the state of the last update.
-import type { ServiceInspection, ServiceSpec, TaskSpec } from '../../engine/api.ts';
+import type { ServiceInspection, ServiceSpec } from '../../engine/api.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import type { Swarm } from '../swarm.ts';
@@ -22,36 +22,6 @@ export const editService = (
     if (edited !== Spec) await engine.services.update(service, Version, edited);
     return { done: edited };
   });
-
-/**
- * Edits a service whose tasks wait for a node. Its own update would replace one after the other, or start the new one first, and so wait for
- * ever. The old tasks would then start, too.
- * @param isEdited whether a task has the change
- */
-export async function updateAtOnce(
-  engine: Engine,
-  service: string,
-  edit: (spec: ServiceSpec) => ServiceSpec,
-  isEdited: (task: TaskSpec) => boolean,
-): Promise<void> {
-  const { UpdateConfig, Mode } = (await engine.services.inspect(service)).Spec;
-  const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
-  const atOnce = isJob ? undefined : { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' };
-  await editService(engine, service, (spec) => ({ ...edit(spec), UpdateConfig: atOnce }));
-  await waitUntil(`the tasks of ${service}`, async () => {
-    const old = (await engine.tasks.list({ service: [service] })).filter(
-      ({ DesiredState, Spec, Status }) =>
-        ['ready', 'running'].includes(DesiredState) &&
-        ['new', 'pending'].includes(Status.State) &&
-        !isEdited(Spec),
-    );
-    // Swarm does not update the task of a global service on a paused node.
-    return old.length === 0 || Mode?.Global
-      ? { done: true }
-      : { notYet: `${old.length} are not updated yet` };
-  });
-  if (!isJob) await editService(engine, service, (spec) => ({ ...spec, UpdateConfig }));
-}
 
 /** Replaces the tasks of a service, as `docker service update --force` does. */
 export const updateByForce = (
