@@ -1,7 +1,6 @@
 // Projects as users have them, for commits.ts. Each has a drill of its own name.
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
 import { writeExample } from '../src/operations/init/example/write-example.ts';
 import { runProgram } from '../src/support/program/command.ts';
 
@@ -24,9 +23,9 @@ async function writeStored(project: string): Promise<void> {
     volumes: ['uploads:/srv/uploads'],
   };
   const files = {
-    'stack.yml': stringify({ services: { web }, volumes: { uploads: {} } }),
+    'stack.yml': JSON.stringify({ services: { web }, volumes: { uploads: {} } }),
     'restic.env': 'RESTIC_PASSWORD=bench\n',
-    'drills/stored.drill.yml': stringify({
+    'drills/stored.drill.yml': JSON.stringify({
       stack: { shop: '../stack.yml' },
       from: { restic: '../repository', env: '../restic.env' },
       restore: { uploads: { files: uploads } },

@@ -51,6 +51,8 @@ export interface SqlServer {
   readonly countLive: (service: ServiceRef, limits: LiveLimits) => Promise<LiveServer>;
   /** Reads all tables with the server's own checker, which may write. @param deadline on the monotonic clock */
   readonly checkIntegrity: (service: ServiceRef, deadline: number) => Promise<Integrity>;
+  /** Whether it still applies an archived log, although it answers. */
+  readonly isReplaying?: (service: ServiceRef) => Promise<boolean>;
   /** Returns all its databases. */
   readonly openRows: (service: ServiceRef) => Promise<RowSource[]>;
   /** For the exact comparison. */

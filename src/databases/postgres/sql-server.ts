@@ -14,6 +14,7 @@ import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
 import { connectPg } from './pg-client.ts';
 import { queryPostgres } from './query.ts';
+import { isReplaying } from './replaying.ts';
 import { listRoles } from './roles.ts';
 import { openPostgresRows } from './row-source.ts';
 import {
@@ -67,6 +68,7 @@ export const POSTGRES_SERVER: SqlServer = {
   checkIntegrity: async (service, deadline) => checkPostgres(await withImageAccount(service), deadline),
   openRows: async (service) => openPostgresRows(await withImageAccount(service)),
   openData: async (service) => openPostgresData(await withImageAccount(service)),
+  isReplaying,
   listAccounts: listRoles,
   makeRoom: clearDatabase,
   load,

@@ -74,8 +74,7 @@ export async function fillServers(
     ...loads.map(async (one) => {
       const loaded = written.get(one) ?? (await runTool(one));
       const { by, service } = one.target;
-      if (isTyped(by) && by.stopped && service.database === 'postgres')
-        await awaitReplay(session, service, limit);
+      if (isTyped(by) && by.stopped) await awaitReplay(session, service, limit);
       entries.set(one.target.name, { ...loaded, kind: 'load', ...(await countLoaded(session, one.target)) });
     }),
   ]);
