@@ -69,14 +69,13 @@ export async function restoreGroup(
       ? await context.recorder.pause('read the files that have survived', () => readSnapshot(session, files))
       : undefined;
   await vacateShares(session, group, commands);
-  const sidecars = await findSidecars(context.backup.read, context.backup.found);
   const restored =
     group.names.length === 0
       ? NOTHING
       : await step(
           `restore ${group.names.join(', ')}`,
           () => replaceData(session, group, context),
-          commands.restoreOnly(group.names, [...sidecars.keys(), ...session.leftOut]),
+          commands.restoreOnly(group.names, await listStayingDown(session, context.backup)),
         );
   // The command that deploys a stack starts it, and so does the one that restores a part of a project.
   const hasCommand = !orchestratorOf(session).hasNodes && group.names.length === 0;
@@ -87,6 +86,12 @@ export async function restoreGroup(
       hasCommand ? commands.deploy() : {},
     );
   return { ...restored, survivors };
+}
+
+/** Returns the full names of the services that the plan's command does not start. Only that of a project starts any. */
+async function listStayingDown(session: Session, { read, found }: TakenBackup): Promise<string[]> {
+  if (orchestratorOf(session).hasNodes) return [];
+  return [...(await findSidecars(read, found)).keys(), ...session.leftOut];
 }
 
 /** Returns the full names of the services that must not start before the group is restored. A sidecar would back up empty data. */
