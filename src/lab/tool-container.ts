@@ -45,6 +45,8 @@ export async function createTool(
     OpenStdin: true,
     StdinOnce: true,
     Env: asSettings(env),
+    // Even for the network `none`, the engine sets up a sandbox with /etc/hosts, and starts its own program once more for that.
+    NetworkDisabled: (HostConfig?.NetworkMode ?? network) === 'none',
     ...settings,
     HostConfig: {
       NetworkMode: network,

@@ -29,8 +29,11 @@ export interface SidecarResult<T> {
 
 const LOCALE = { LC_ALL: 'C', TZ: 'UTC' };
 
+/** A server in the user's image may look up `localhost`, or its own name. */
+const WITH_HOST_NAMES = { NetworkDisabled: false };
+
 const create = ({ name, engine }: Node, { user, ...tool }: SidecarSpec, HostConfig = {}): Promise<string> =>
-  createTool(engine, { ...tool, env: LOCALE }, { User: user, WorkingDir: '/tmp', HostConfig }).catch(
+  createTool(engine, { ...tool, env: LOCALE }, { ...WITH_HOST_NAMES, User: user, WorkingDir: '/tmp', HostConfig }).catch(
     (cause: unknown) => {
       if (!isNotFound(cause)) throw cause;
       throw finding(`${name}: the image ${tool.image}, which the backup was made with, is missing`, {
