@@ -44,6 +44,8 @@ export const withRtoDeadline = <T>(deadline: number, body: () => Promise<T>): Pr
 
 const FIRST_PAUSE_MS = 15;
 const LONGEST_PAUSE_MS = 250;
+/** A pause lasts at least as long as the look before it, up to this. On a busy machine, looks would else slow down what they wait for. */
+const LONGEST_REST_MS = 1000;
 
 /**
  * Calls `predicate` until it is done. A predicate that throws has answered `not yet`, with the error as its reason.
@@ -65,6 +67,7 @@ export async function waitUntil<T>(
   for (;;) {
     signal.throwIfAborted();
     let cause: unknown;
+    const lookedAt = monotonic();
     const answer = await predicate().catch((error: unknown): Answer<T> => {
       cause = error;
       return { notYet: reasonOf(error) };
@@ -92,7 +95,8 @@ export async function waitUntil<T>(
       }
       allowed = Math.min(waited + limit, untilRto);
     }
-    await sleep(pause, undefined, { signal }).catch(() => signal.throwIfAborted());
+    const rest = Math.min((monotonic() - lookedAt) * 1000, LONGEST_REST_MS);
+    await sleep(Math.max(pause, rest), undefined, { signal }).catch(() => signal.throwIfAborted());
     pause = Math.min(pause * 1.5, LONGEST_PAUSE_MS);
   }
 }
