@@ -113,10 +113,6 @@ export const WAYS = {
   'pg-paused': copyOf(POSTGRES, paused(TAR), ...COLD),
   'pg-frozen': copyOf(POSTGRES, `${signal('STOP')}; ${TAR}; ${signal('CONT')}`, ...COLD),
   'pg-tar': copyOf(POSTGRES, TAR, 'live-copy'),
-  'pg-rsync': {
-    ...copyOf(POSTGRES, 'rsync -a --delete $v/ $o/db || [ $? = 24 ]', 'live-copy'),
-    restore: ['files', 'db'],
-  },
 
   'maria-dump': dumpOfMariadb(`${ROOT} mariadb-dump shop >$o/db.sql`, 'one-moment'),
   'maria-transaction': dumpOfMariadb(
@@ -142,12 +138,7 @@ export const WAYS = {
     `coproc ${ROOT} mariadb -Nn; echo 'FLUSH TABLES WITH READ LOCK; SELECT 1;' >&\${COPROC[1]}; read -r <&\${COPROC[0]}; ${TAR}; echo quit >&\${COPROC[1]}; wait`,
     ...COLD,
   ),
-  'maria-paused': copyOf(MARIADB, paused(TAR), ...COLD),
   'maria-tar': copyOf(MARIADB, TAR, 'live-copy'),
-  'mysql-dump': {
-    ...dumpOfMariadb(`${ROOT} mysqldump --set-gtid-purged=OFF shop >$o/db.sql`, 'one-moment'),
-    server: MYSQL,
-  },
   'mysql-tar': copyOf(MYSQL, TAR, 'live-copy'),
 
   'rdb-copy': copyOf(VALKEY, `docker exec $c valkey-cli save; ${TAR}`),

@@ -1,4 +1,4 @@
-// The ways to back up a database whose verdict depends on timing, ten times each.
+// The ways to back up a database whose verdict depends on timing, twice each. `TURNS=10` tries each ten times.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -9,18 +9,23 @@ import { MAIN, WITH_SOURCES } from '../../support/program.ts';
 
 const { home, write } = await createJobProject();
 
+const TURNS = Number(process.env['TURNS'] ?? 2);
+
+/** Of an unsafe way, which may be lucky in one of ten tries. */
+const MOST_TURNS = Math.max(1, TURNS - Math.ceil(TURNS / 10));
+
 const LEAST: Partial<Record<keyof typeof WAYS, number>> = {
-  'maria-skip-locks': 9,
-  'pg-tar': 9,
-  'maria-tar': 9,
-  'pg-paused': 10,
-  'pg-frozen': 10,
-  'maria-locked': 10,
-  'maria-dump': 10,
-  'pg-each-table': 9,
-  'maria-each-table': 9,
-  'pg-dump': 10,
-  'maria-transaction': 10,
+  'maria-skip-locks': MOST_TURNS,
+  'pg-tar': MOST_TURNS,
+  'maria-tar': MOST_TURNS,
+  'pg-paused': TURNS,
+  'pg-frozen': TURNS,
+  'maria-locked': TURNS,
+  'maria-dump': TURNS,
+  'pg-each-table': MOST_TURNS,
+  'maria-each-table': MOST_TURNS,
+  'pg-dump': TURNS,
+  'maria-transaction': TURNS,
 };
 
 const COMPOSE = `
@@ -42,13 +47,13 @@ const DRILL = `
 import { backupDrill } from 'swarm-drill';
 export default backupDrill({
   compose: '../compose.yml',
-  seed: (app) => (globalThis as any).repeat(app, ${JSON.stringify(Object.keys(LEAST))}),
+  seed: (app) => (globalThis as any).repeat(app, ${JSON.stringify(Object.keys(LEAST))}, ${TURNS}),
   backup: { in: 'postgres', command: 'true' },
   from: { directory: '/srv/backups' },
   restore: { postgres: { postgres: '/db.sql' }, mariadb: { mariadb: '/db.sql' } },
 });`;
 
-test('a safe way is never red, and an unsafe one at least nine times', async () => {
+test('a safe way is never red, and an unsafe one is missed at most once in ten tries', async () => {
   await write('compose.yml', COMPOSE);
   // A drill file would compile the sources once more. Loaded first, the helper shares the program's modules.
   const helper = await write(

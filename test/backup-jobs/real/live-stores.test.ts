@@ -42,7 +42,7 @@ test(
       'etcd-paused': copyOf(ETCD, `docker pause $c; ${TAR}; docker unpause $c`, 'no-live-copy'),
       'etcd-stopped': copyOf(ETCD, `docker stop $c; ${TAR}; docker start $c`, 'no-live-copy'),
     };
-    expectWays(await drillWays(project, 'stores', ways, { images: await writeArchive() }), ways);
+    expectWays(await drillWays(project, 'stores', ways, { images: await writeArchive(), nights: 1 }), ways);
   },
 );
 

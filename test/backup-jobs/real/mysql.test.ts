@@ -50,6 +50,7 @@ test('a dump of MySQL passes with its routines, fails without, and passes again 
       },
       from: { directory: '/srv/backups' },
       restore: { db: { mariadb: '/shop.sql' } },
+      nights: 1,
       ...fields,
     });
 
@@ -60,6 +61,8 @@ test('a dump of MySQL passes with its routines, fails without, and passes again 
       const report = JSON.parse(
         await readFile(join(home, 'reports/latest', name, 'report.json'), 'utf8'),
       ) as Report;
+      const moments = report.checks.filter(({ kind }) => kind === 'one-moment');
+      expect(moments, all).toMatchObject([{ result: 'pass' }]);
       return report.checks.find(({ kind }) => kind === 'baseline-rows');
     }),
   );

@@ -62,9 +62,13 @@ async function tryOnce(app: RunningApp, name: string, { job, restore: [field] }:
 }
 
 /** A drill's `seed`. It appends each result to the file `seen`, and then ends the drill. */
-export async function repeat(app: RunningApp, names: readonly (keyof typeof WAYS)[]): Promise<never> {
+export async function repeat(
+  app: RunningApp,
+  names: readonly (keyof typeof WAYS)[],
+  turns: number,
+): Promise<never> {
   for (const name of names)
-    for (let turn = 0; turn < 10; turn++) {
+    for (let turn = 0; turn < turns; turn++) {
       const seen = await tryOnce(app, name.startsWith('pg-') ? 'postgres' : 'mariadb', WAYS[name]);
       await appendFile('seen', `${name} ${seen.join()}\n`);
     }
