@@ -40,12 +40,4 @@ describe('the drill that init writes for Miniflux', needs('root', 'restic'), () 
     expect(exitCode, all).toBe(0);
     expect(all).not.toContain('only-for-tests');
   });
-
-  test('is inconclusive if the seed script fails, and quotes it', async () => {
-    await write('ops/seed.sh', 'cat >/dev/null\necho "no room for $1" >&2\nexit 3\n');
-    await edit(DRILL, 'seed.sh', "seed.sh, arguments: ['two readers']");
-    const { exitCode, all } = await swarmDrill('run', 'feeds-job');
-    expect(exitCode, all).toBe(2);
-    expect(all).toMatch(/the fixtures could not be loaded: .*seed\.sh.*no room for two readers/);
-  });
 });

@@ -8,18 +8,20 @@ import { writeProject } from './support/write-project.ts';
 
 const directory = await projectsDirectory();
 
+const WITH_GAPS = JOBS.filter(({ gaps }) => gaps !== undefined);
+
 const firstSentenceOf = (text: string): string => text.split(/\.\s|\n/)[0] ?? '';
 
-describe('a job with gaps', needs('root', ...JOBS.flatMap((job) => job.needs)), () => {
+describe('a job with gaps', needs('root', ...WITH_GAPS.flatMap((job) => job.needs)), () => {
   let run: Run;
 
   beforeAll(async () => {
     const projects = [];
-    for (const job of JOBS) projects.push(await writeProject(directory, job, 'gaps'));
+    for (const job of WITH_GAPS) projects.push(await writeProject(directory, job, 'gaps'));
     run = await drillAll(directory, [...projects, await writeProject(directory, BLOG, 'failed-dump')]);
   });
 
-  test.for(JOBS)('$name names the data that each gap has lost', async ({ name, gaps }) => {
+  test.for(WITH_GAPS)('$name names the data that each gap has lost', async ({ name, gaps = {} }) => {
     const report = await run.readReport(`${name}-gaps`);
     expect(report.verdict, report.reason).toBe('not-recovered');
     const faults = faultsOf(report).map(({ text }) => firstSentenceOf(text));

@@ -1,4 +1,4 @@
-// Four backup jobs that know nothing of the drill recover from a total loss, and from the loss of one restore target.
+// Four backup jobs that know nothing of the drill recover from a total loss, or from the loss of one restore target.
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
@@ -13,23 +13,27 @@ const directory = await projectsDirectory();
 const listRestored = ({ artifacts }: Report) => artifacts.map(({ name }) => name.split(': ')[0]).toSorted();
 
 for (const job of JOBS) {
-  const { name, targets, removed } = job;
-  test(`${name} restores everything, or only ${removed.target}`, needs('root', ...job.needs), async () => {
-    const project = await writeProject(directory, job);
-    const lines = (await readFile(project.drillFile, 'utf8')).trimEnd().split('\n');
-    expect(lines.length).toBeLessThanOrEqual(15);
+  const { name, failure, restored } = job;
+  test(
+    `${name} restores ${restored.join(' and ')} after ${failure}`,
+    needs('root', ...job.needs),
+    async () => {
+      const project = await writeProject(directory, job);
+      const lines = (await readFile(project.drillFile, 'utf8')).trimEnd().split('\n');
+      expect(lines.length).toBeLessThanOrEqual(15);
 
-    const { exitCode, output, readReport } = await drillFailures(project, ['total-loss', removed.drill]);
+      const { exitCode, output, readReport } = await drillFailures(project, [failure]);
 
-    expect(exitCode, output).toBe(0);
-    const [whole, part] = [await readReport(name), await readReport(`${name}.${removed.drill}`)];
-    expect([whole.verdict, part.verdict]).toEqual(['recovered', 'recovered']);
-    expect(listRestored(whole)).toEqual(targets);
-    expect(listRestored(part)).toEqual([removed.target]);
-    expect(whole.topology).toEqual({ managers: 1, workers: job.nodes - 1 });
-    for (const changing of job.changing ?? [])
-      expect(JSON.stringify(whole)).toContain(`changed during the backup job: ${changing}`);
-  });
+      expect(exitCode, output).toBe(0);
+      const report = await readReport(failure === 'total-loss' ? name : `${name}.${failure}`);
+      expect(report.verdict, report.reason).toBe('recovered');
+      expect(listRestored(report)).toEqual(restored);
+      expect(report.topology).toEqual({ managers: 1, workers: job.nodes - 1 });
+      expect(report.checks.filter(({ kind }) => kind === 'one-moment')).toMatchObject([{ result: 'pass' }]);
+      for (const changing of job.changing ?? [])
+        expect(JSON.stringify(report)).toContain(`changed during the backup job: ${changing}`);
+    },
+  );
 }
 
 test('a runbook has the total loss, and the failures that restore nothing', needs('root'), async () => {

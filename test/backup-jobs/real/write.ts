@@ -8,7 +8,7 @@ const [directory, ...names] = process.argv.slice(2);
 if (directory === undefined) throw new Error('usage: write.ts <directory> [job...]');
 
 for (const job of JOBS.filter(({ name }) => names.length === 0 || names.includes(name)))
-  for (const change of [undefined, 'gaps', ...Object.keys(job.variants ?? {})]) {
+  for (const change of [undefined, ...(job.gaps ? ['gaps'] : []), ...Object.keys(job.variants ?? {})]) {
     const { drillFile } = await writeProject(resolve(directory), job, change);
     process.stdout.write(`${drillFile}\n`);
   }

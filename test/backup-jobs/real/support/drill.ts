@@ -14,10 +14,6 @@ export interface Run {
   readonly readReport: (drill: string) => Promise<Report>;
 }
 
-interface Drilled extends Omit<Run, 'readReport'> {
-  readonly report: Report;
-}
-
 /** Creates a directory that is removed after the last test of the calling file. */
 export async function projectsDirectory(): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), 'swarm-drill-backup-jobs-'));
@@ -25,12 +21,6 @@ export async function projectsDirectory(): Promise<string> {
   // With this, it counts as a project, and one command can run all drills below it.
   await mkdir(join(path, 'drills'));
   return path;
-}
-
-/** Runs in the project, so each run sees the history of the earlier ones. */
-export async function drill(project: Project): Promise<Drilled> {
-  const { exitCode, output, readReport } = await drillAll(project.path, [project]);
-  return { exitCode, output, report: await readReport(project.name) };
 }
 
 /** Runs the drills of several projects in one lab. @param cwd a directory that contains them all */

@@ -19,10 +19,10 @@ export interface Job {
   readonly name: string;
   /** How many nodes its placement constraints need. */
   readonly nodes: number;
-  /** Its restore targets, sorted. */
-  readonly targets: readonly string[];
-  /** The target that a test restores alone, and the failure that removes it. */
-  readonly removed: { readonly target: string; readonly drill: string };
+  /** The failure that it must recover from, as in the name of a drill. */
+  readonly failure: string;
+  /** The targets that are restored after that failure, sorted. */
+  readonly restored: readonly string[];
   /** The programs of this machine that build its images and read its backup. */
   readonly needs: readonly Need[];
   /** The images that no registry has. */
@@ -30,7 +30,7 @@ export interface Job {
   /** The data that the application keeps changing, which the report must list as not compared. */
   readonly changing?: readonly string[];
   /** One drill has them all, so none may hide another. */
-  readonly gaps: Readonly<Record<string, Gap>>;
+  readonly gaps?: Readonly<Record<string, Gap>>;
   /** Other changes, each with a test of its own. */
   readonly variants?: Readonly<Record<string, readonly Edit[]>>;
 }

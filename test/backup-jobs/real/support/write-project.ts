@@ -28,7 +28,8 @@ export async function writeProject(parent: string, job: Job, change?: string): P
 }
 
 function editsOf({ name, gaps, variants }: Job, change: string): readonly Edit[] {
-  const edits = change === 'gaps' ? Object.values(gaps).flatMap((gap) => gap.edits) : variants?.[change];
+  const edits =
+    change === 'gaps' ? gaps && Object.values(gaps).flatMap((gap) => gap.edits) : variants?.[change];
   if (!edits) throw new Error(`${name}: no variant is called ${change}`);
   return edits;
 }
