@@ -1,5 +1,5 @@
 // Nights of generated GitHub jobs, each in a new checkout, with real drills: the example, a dump alone, and the job of a release.
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -42,6 +42,35 @@ async function recordedRuns(): Promise<{ verdict?: string; key?: string | null }
 }
 const signed = (verdict: string) => ({ verdict, key: expect.any(String) as string });
 
+/** Writes a dump, and its drill `notes-dump`. @returns the dump's path */
+async function initFromDump(): Promise<string> {
+  const dump = join(directory, 'dumps/notes.db');
+  await mkdir(join(directory, 'dumps'));
+  const script = `import sqlite3, sys
+db = sqlite3.connect(sys.argv[1])
+db.execute('create table notes (text)')
+db.executemany('insert into notes values (?)', [('note %d' % n * 20,) for n in range(900)])
+db.commit()`;
+  await execa('python3', ['-c', script, dump]);
+  await swarmDrill('init', '--from', join(directory, 'dumps'));
+  return dump;
+}
+
+async function commitSmokeDrill(): Promise<void> {
+  await initFromDump();
+  await appendFile(join(project, 'drills/notes-dump.drill.yml'), 'tags: [smoke]\n');
+  commitAll(project);
+}
+
+/** Returns a runner with what `npm ci` leaves. */
+async function checkOutInstalled(name: string) {
+  const runner = await checkOut(project, join(directory, name));
+  await mkdir(join(runner.workspace, 'node_modules/.bin'), { recursive: true });
+  await symlink(ROOT, join(runner.workspace, 'node_modules/swarm-drill'));
+  await symlink(join(ROOT, 'entry/swarm-drill.mjs'), join(runner.workspace, 'node_modules/.bin/swarm-drill'));
+  return runner;
+}
+
 test('the night after `init --example` runs the example, and signs and records the run', async () => {
   await swarmDrill('init', '--example');
   expect(await swarmDrill('ci', 'init', 'github')).toContain(
@@ -57,15 +86,7 @@ test('the night after `init --example` runs the example, and signs and records t
 });
 
 test('the nights of a dump alone share their history, and a truncated dump fails the job', async () => {
-  const dump = join(directory, 'dumps/notes.db');
-  await mkdir(join(directory, 'dumps'));
-  const script = `import sqlite3, sys
-db = sqlite3.connect(sys.argv[1])
-db.execute('create table notes (text)')
-db.executemany('insert into notes values (?)', [('note %d' % n * 20,) for n in range(900)])
-db.commit()`;
-  await execa('python3', ['-c', script, dump]);
-  await swarmDrill('init', '--from', join(directory, 'dumps'));
+  const dump = await initFromDump();
   expect(await swarmDrill('ci', 'init', 'github')).toContain('use a self-hosted runner');
   commitAll(project);
   const first = await runNight('first');
@@ -77,14 +98,9 @@ db.commit()`;
 });
 
 test('the jobs that e35e4509 generated run drills, and sign and record the night', async () => {
-  await swarmDrill('init', '--example');
-  commitAll(project);
+  await commitSmokeDrill();
   const { jobs } = await readWorkflow(released('e35e4509/github.yml'));
-  const runner = await checkOut(project, join(directory, 'night'));
-  // What `npm ci` leaves.
-  await mkdir(join(runner.workspace, 'node_modules/.bin'), { recursive: true });
-  await symlink(ROOT, join(runner.workspace, 'node_modules/swarm-drill'));
-  await symlink(join(ROOT, 'entry/swarm-drill.mjs'), join(runner.workspace, 'node_modules/.bin/swarm-drill'));
+  const runner = await checkOutInstalled('night');
   const [night = {}, smoke = {}] = [jobs.night, jobs.smoke].map((job) =>
     job?.steps.find(({ name }) => name === 'Drill'),
   );
@@ -97,16 +113,15 @@ test('the jobs that e35e4509 generated run drills, and sign and record the night
   const recorded = await runner.run(night, SECRETS, { TAG: 'smoke' });
   expect(recorded.exitCode, recorded.output).toBe(0);
   expect(await recordedRuns()).toMatchObject([signed('recovered')]);
-  const ofPullRequest = await runner.run(smoke);
+  const ofPullRequest = await (await checkOutInstalled('pull-request')).run(smoke);
   expect(ofPullRequest.exitCode, ofPullRequest.output).toBe(0);
-  expect(ofPullRequest.output).toContain('example');
+  expect(ofPullRequest.output).toContain('notes-dump');
 });
 
 test.for(['5554c7c5', '1405a5f3'])(
   'the job that %s generated runs drills with today’s action, and signs and records the night',
   async (commit) => {
-    await swarmDrill('init', '--example');
-    commitAll(project);
+    await commitSmokeDrill();
     const { jobs } = await readWorkflow(released(`${commit}/github.yml`));
     const runner = await checkOut(project, join(directory, 'night'));
     const { exitCode, output } = await runner.run(

@@ -33,11 +33,12 @@ const job = {
   seed: [{ files: '../backup/data', into: 'data' }],
   backup: { in: 'web', command: 'cp -a /data /backups/' },
   from: { directory: '/mnt/backups' },
+  nights: 1,
 };
 const PRINT = 'echo "token $(cat /run/secrets/token)"; echo "error: no invoice for $(cat /data/customer)"';
 
 let project: string;
-let reports: Readonly<Record<'wipes' | 'flaky' | 'hangs' | 'mistyped', Report>>;
+let reports: Readonly<Record<'flaky' | 'hangs' | 'mistyped', Report>>;
 
 async function write(name: string, text: string): Promise<void> {
   const file = join(project, name);
@@ -54,9 +55,8 @@ beforeAll(async () => {
   await write('backup/data/customer', CUSTOMER);
   await write('stored.yml', stackWith('data:/data'));
   await write('job.yml', stackWith('data:/data', '/mnt/backups:/backups'));
-  await writeDrill('wipes', job, { command: 'rm /data/customer' });
   await writeDrill('flaky', stored, { command: `${PRINT}; ! mkdir /tmp/first-attempt` });
-  await writeDrill('hangs', job, { command: `${PRINT}; sleep 1d`, timeout: '3s' });
+  await writeDrill('hangs', job, { command: `${PRINT}; rm /data/customer && sleep 1d`, timeout: '3s' });
   await writeDrill('mistyped', stored, { command: ['no-such-runner'] });
   const { exitCode, all } = await execa(process.execPath, [MAIN, 'run', '--jobs', '2'], {
     cwd: project,
@@ -67,7 +67,6 @@ beforeAll(async () => {
   const read = async (name: string): Promise<Report> =>
     JSON.parse(await readFile(join(project, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
   reports = {
-    wipes: await read('wipes'),
     flaky: await read('flaky'),
     hangs: await read('hangs'),
     mistyped: await read('mistyped'),
@@ -76,8 +75,13 @@ beforeAll(async () => {
 afterAll(() => rm(project, { recursive: true }));
 
 test('a suite may delete the restored data, because it was compared before', () => {
-  expect(reports.wipes.verdict, reports.wipes.reason).toBe('recovered');
-  expect(suiteOf(reports.wipes)?.result).toBe('pass');
+  const { checks, reason } = reports.hangs;
+  const objecting = checks.filter(({ required, result }) => required && result !== 'pass');
+  expect(
+    objecting.map(({ kind }) => kind),
+    reason,
+  ).toEqual(['own-tests']);
+  expect(checks).toContainEqual(expect.objectContaining({ kind: 'baseline-files', result: 'pass' }));
 });
 
 test('a suite that would pass at the second attempt fails the drill', () => {

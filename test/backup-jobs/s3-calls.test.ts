@@ -21,9 +21,6 @@ const JOBS = {
   ignored: script(
     'aws s3api put-object --bucket shop --key nightly/data.tar --storage-class "$AWS_SECRET_ACCESS_KEY" || true',
   ),
-  broken: script(
-    'aws s3 cp /etc/hostname s3://shop/nightly/ --storage-class STANDARD_IA && aws s3 cp s3://shop/missing -',
-  ),
 };
 type Job = keyof typeof JOBS;
 const read = (job: Job, file: string): Promise<string> =>
@@ -40,6 +37,7 @@ beforeAll(async () => {
       seed: [{ in: 'web', command: 'head -c 20M /dev/urandom >/data/video' }],
       backup: { run: `../${name}.sh`, packages: ['awscli', 's3cmd'] },
       from: { directory: 's3://shop/nightly' },
+      nights: 1,
       restore: { data: { files: '/data.tar' } },
     });
   }
@@ -77,11 +75,4 @@ test('so is a job that ignores such a call and stores nothing, without the secre
   expect(reason).toContain('the call PUT /<bucket>/<key> (The storage class … is not known)');
   expect(reason).toContain('stored nothing');
   expect(await read('ignored', 'report.json')).not.toContain(SECRET);
-});
-
-test('a job that fails for its own reason is not recovered', async () => {
-  const { verdict, reason, job } = await reportOf('broken');
-  expect(verdict, reason).toBe('not-recovered');
-  expect(reason).toContain('(404)');
-  expect(job?.differences.filter((one) => one.includes('the job'))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-// `init --example` never replaces a file. test/backup-jobs/example.test.ts runs the drills that it writes.
+// `init --example` never replaces a file. test/backup-jobs/ci-nights.test.ts runs the drills that it writes.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

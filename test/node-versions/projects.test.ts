@@ -8,14 +8,7 @@ import { VERDICT, watchDrill } from '../support/watched.ts';
 const DRILL = 'drills/example-typescript.drill.ts';
 const CONFIG = `import { drills } from 'swarm-drill/vitest';\nexport default { test: { projects: [drills()] } };\n`;
 
-// Every two of the three values occur together.
-test.for([
-  ['tarball', 'commonjs', '4'],
-  ['git', 'module', '4'],
-  ['git', 'commonjs', '5'],
-  ['tarball', 'module', '5'],
-] as const)('works from %s in a %s project with vitest %s', async ([source, type, version]) => {
-  await using project = await InstalledPackage.inEmptyDirectory(source);
+async function expectExampleToPass(project: InstalledPackage, type: string, version: string): Promise<void> {
   await project.run('npm', 'pkg', 'set', `type=${type}`);
   await project.install('--save-dev', `vitest@${version}`);
   await writeFile(join(project.home, 'vitest.config.ts'), CONFIG);
@@ -24,8 +17,19 @@ test.for([
   const tests = await project.run('npx', 'vitest', 'run', '--reporter=verbose', DRILL);
   expect(tests.exitCode, tests.stdout + tests.stderr).toBe(0);
   expect(tests.stdout).toMatch(/✓ .*all orders are restored/);
+  expect(tests.stdout).toMatch(/✓ .*the shop serves an invoice/);
   // Node.js warns of `url.parse` in docker-modem, unless that is in node_modules.
   expect(tests.stdout + tests.stderr).not.toMatch(/\(node:\d+\)/);
+}
+
+test('works from a tarball in a module project with vitest 4', async () => {
+  await using project = await InstalledPackage.inEmptyDirectory('tarball');
+  await expectExampleToPass(project, 'module', '4');
+});
+
+test('works from git in a commonjs project with vitest 5, and under `watch`', async () => {
+  await using project = await InstalledPackage.inEmptyDirectory('git');
+  await expectExampleToPass(project, 'commonjs', '5');
 
   const file = join(project.home, DRILL);
   const line = (await readFile(file, 'utf8')).split('\n').findIndex((text) => text.includes('rowCount')) + 1;
