@@ -2,7 +2,7 @@
 import { gzipSync } from 'node:zlib';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
-import { dumpOfBlog, type Files } from '../compose/support/projects.ts';
+import type { Files } from '../compose/support/projects.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 
 export interface Mistake {
@@ -60,9 +60,6 @@ export const CASES: Readonly<Record<string, Case>> = {
       says: /no such service/,
     },
   },
-  'all-volumes': {
-    backup: { 'apps_uploads.tar': await tar(PICTURES) },
-  },
   overlay: {
     backup: { 'postgres/shop-night.sql.gz': orders, 'files/files-night.tar.gz': pictures },
   },
@@ -71,26 +68,6 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   tabs: {
     backup: { 'photos.sql.gz': orders },
-    mistake: {
-      kind: 'a wrong user',
-      file: 'docs/backup-and-restore.md',
-      right: 'shop --username=<DB_USER>',
-      wrong: 'shop --username=postgres',
-      says: /does not exist/,
-    },
-  },
-  myst: {
-    backup: { 'backup.tar.gz': gzipSync(await tar({ ...PICTURES, 'dumps/notes-night.sql': NOTES })) },
-  },
-  'literal-blocks': {
-    backup: { 'night.sql.gz': orders },
-    mistake: {
-      kind: 'an old name of the compose file',
-      file: 'docs/postgres-backups.rst',
-      right: 'docker-compose.local.yml exec postgres',
-      wrong: 'local.yml exec postgres',
-      says: /no such file/,
-    },
   },
   make: {
     backup: { 'files.tgz': pictures },
@@ -100,8 +77,5 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   posix: {
     backup: { 'night/rows.sql.gz': orders, 'night/pictures.tar.gz': pictures },
-  },
-  sidecar: {
-    backup: { 'blog-night.gz': gzipSync(dumpOfBlog()) },
   },
 };

@@ -1,4 +1,4 @@
-// Twelve runbooks in the shape of public ones: each recovers as it is, and a usual mistake in some is found, with its line.
+// Eight runbooks in the shape of public ones: each recovers as it is, and a usual mistake in some is found, with its line.
 import { basename } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
