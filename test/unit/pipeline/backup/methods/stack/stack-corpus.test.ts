@@ -1,13 +1,13 @@
-// The corpus of stacks can be read; what it shows needs a lab and is in the project `methods`.
+// The corpus of stacks can be read; what it shows needs a lab and is in test/methods/corpus/.
 import { expect, test } from 'vitest';
-import { corpusEntries } from '../../../../../support/corpus-entry.ts';
+import { corpusEntries } from '../../../../../methods/corpus/entries.ts';
 
-test('every entry of the corpus has a change and a valid pattern, and there are at least 40', () => {
+test('every entry of the corpus has a change and valid patterns, of which there are at least 40', () => {
   const entries = corpusEntries();
-  expect(entries.length).toBeGreaterThanOrEqual(40);
+  expect(entries.flatMap(({ finds }) => finds.split('\n')).length).toBeGreaterThanOrEqual(40);
   for (const { finds, change, compose, contents } of entries) {
     expect(change).not.toBe('');
-    expect('no error').not.toMatch(new RegExp(finds));
+    for (const pattern of finds.split('\n')) expect('no error').not.toMatch(new RegExp(pattern));
     for (const file of compose.split('\n')) expect(Object.keys(contents)).toContain(file);
   }
 });

@@ -1,21 +1,21 @@
 // Each entry of the corpus of stacks is deployed as users deploy, backed up, rebuilt on another swarm, compared, and changed by hand.
 import { createReadStream } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, inject, test } from 'vitest';
-import { inventoryMatches } from '../../src/pipeline/verify/baseline/inventory.ts';
-import { gitStack } from '../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
-import { createAgeIdentity, sealSecrets } from '../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
-import { serviceExport } from '../../src/pipeline/backup/methods/stack/service-export/service-export.ts';
-import type { InventoryKind } from '../../src/lab/swarm/inventory.ts';
-import { describeError } from '../../src/support/errors.ts';
-import { runProgram } from '../../src/support/program/command.ts';
-import { waitUntil } from '../../src/support/poll.ts';
-import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/lab/swarm/site.ts';
-import { Swarm } from '../../src/lab/swarm/swarm.ts';
-import { createGitRepository, type GitRepository } from './git-repository.ts';
-import { openArtifactStore } from './artifact-store.ts';
-import { corpusEntries, type CorpusEntry } from './corpus-entry.ts';
-import { startRegistry } from './registry.ts';
+import { inventoryMatches } from '../../../src/pipeline/verify/baseline/inventory.ts';
+import { gitStack } from '../../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
+import { createAgeIdentity, sealSecrets } from '../../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
+import { serviceExport } from '../../../src/pipeline/backup/methods/stack/service-export/service-export.ts';
+import type { InventoryKind } from '../../../src/lab/swarm/inventory.ts';
+import { describeError } from '../../../src/support/errors.ts';
+import { runProgram } from '../../../src/support/program/command.ts';
+import { waitUntil } from '../../../src/support/poll.ts';
+import { Scope } from '../../../src/support/scope.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
+import { createGitRepository, type GitRepository } from '../../support/git-repository.ts';
+import { openArtifactStore } from '../../support/artifact-store.ts';
+import { startRegistry } from '../../support/registry.ts';
+import { corpusEntries, type CorpusEntry } from './entries.ts';
 
 const STACK = 'shop';
 const KINDS: readonly InventoryKind[] = ['services', 'networks', 'configs', 'secrets', 'published ports'];
@@ -28,31 +28,22 @@ docker network ls --quiet --filter type=custom --filter scope=swarm --format '{{
 docker volume ls --quiet | xargs -r docker volume rm
 rm -rf /srv/*`;
 
-/** Defines a test for each entry of one part of the corpus. */
-export function testCorpus({ part, of }: { readonly part: number; readonly of: number }): void {
-  const scope = new Scope();
-  let old: Swarm;
-  let fresh: Swarm;
-  beforeAll(async () => {
-    [old, fresh] = await Promise.all([
-      startDrained(scope, `corpus-${part}-old`),
-      startDrained(scope, `corpus-${part}-fresh`),
-    ]);
-    await startRegistry(old, await old.manager());
-  });
-  afterEach(async () => {
-    const empty = (swarm: Swarm) =>
-      waitUntil('an empty swarm', async () => ({ done: await onManager(swarm, EMPTY) }));
-    await Promise.all([old, fresh].map(empty));
-  });
-  afterAll(() => scope[Symbol.asyncDispose]());
-  test.for(corpusEntries().filter((_, index) => index % of === part))('$name', (entry) =>
-    testEntry(entry, old, fresh),
-  );
-}
+const scope = new Scope();
+let old: Swarm;
+let fresh: Swarm;
+beforeAll(async () => {
+  [old, fresh] = await Promise.all([startDrained('corpus-old'), startDrained('corpus-fresh')]);
+  await startRegistry(old, await old.manager());
+});
+afterEach(async () => {
+  const empty = (swarm: Swarm) =>
+    waitUntil('an empty swarm', async () => ({ done: await onManager(swarm, EMPTY) }));
+  await Promise.all([old, fresh].map(empty));
+});
+afterAll(() => scope[Symbol.asyncDispose]());
 
 /** No task starts on a drained node: what a service asks for is compared, and nothing has to become healthy. */
-async function startDrained(scope: Scope, drill: string): Promise<Swarm> {
+async function startDrained(drill: string): Promise<Swarm> {
   const site = await Site.open({ lab: inject('lab'), run: `corpus-${process.pid}`, drill, scope });
   const swarm = await Swarm.start(site, { managers: 1, workers: 0 });
   await onManager(swarm, 'docker node update --availability drain manager-1');
@@ -62,7 +53,7 @@ async function startDrained(scope: Scope, drill: string): Promise<Swarm> {
 const onManager = async (swarm: Swarm, script: string): Promise<string> =>
   (await swarm.manager()).exec(['sh', '-euc', script]);
 
-async function testEntry(entry: CorpusEntry, old: Swarm, fresh: Swarm): Promise<void> {
+test.for(corpusEntries())('$name', async (entry) => {
   await using repository = await createGitRepository(entry.contents);
   if (entry.files) {
     await runProgram('sh', ['-euc', entry.files], { cwd: repository.directory });
@@ -74,14 +65,16 @@ async function testEntry(entry: CorpusEntry, old: Swarm, fresh: Swarm): Promise<
 
   expect(await backupError(entry, repository, old), 'the deployed stack').toBe('no error');
   const baseline = await old.inventory();
-  await rebuild(old, fresh);
+  await rebuild();
   const restored = await inventoryMatches(fresh, baseline, { kinds: KINDS }).observe();
   expect(restored, 'the rebuilt stack').toMatchObject({ differences: [] });
   expect(restored).toMatchObject({ compared: expect.toSatisfy((compared: number) => compared > 1) });
 
   await onManager(old, entry.change);
-  expect(await backupError(entry, repository, old), 'after the change').toMatch(new RegExp(entry.finds));
-}
+  const refusal = await backupError(entry, repository, old);
+  for (const pattern of entry.finds.split('\n'))
+    expect.soft(refusal, 'after the changes').toMatch(new RegExp(pattern));
+});
 
 /** With the registry asked for digests, from a copy of the work tree on the manager. */
 async function deployAsUsersDo(entry: CorpusEntry, repository: GitRepository, swarm: Swarm): Promise<void> {
@@ -115,7 +108,7 @@ async function backupError(entry: CorpusEntry, { directory }: GitRepository, swa
 }
 
 /** Values of secrets can't be compared, so any will do. */
-async function rebuild(old: Swarm, fresh: Swarm): Promise<void> {
+async function rebuild(): Promise<void> {
   await using store = await openArtifactStore();
   const metadata = await serviceExport().backup(old, store.writer);
   const secrets = await (await old.manager()).engine.secrets.list();

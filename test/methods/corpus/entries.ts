@@ -1,8 +1,9 @@
 // The corpus of stacks: compose files that use what people use on Swarm. A file, or a directory with `stack.yml`, is an entry.
+// Each entry costs a deployment, two backups and a rebuild, so related features share an entry, with one service each.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-const CORPUS = join(import.meta.dirname, '..', 'fixtures', 'stacks');
+const CORPUS = join(import.meta.dirname, '../../fixtures/stacks');
 
 /**
  * An entry's own fields are in `x-drill-<field>: |`, each a block of lines that are indented by two spaces. The CLI looks for variables
@@ -17,9 +18,9 @@ const FIELDS = {
   before: '',
   /** The same on the swarm that the stack is rebuilt on: creates what belongs to nodes. */
   target: '',
-  /** Shell, on the manager of the deployed stack: a change by hand. Required. */
+  /** Shell, on the manager of the deployed stack: changes by hand. Required. */
   change: undefined,
-  /** Regular expression of what the refusal of the next backup says. Required. */
+  /** Regular expressions, one on each line, that all match the refusal of the next backup. Required. */
   finds: undefined,
 } as const;
 
