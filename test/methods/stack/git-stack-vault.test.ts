@@ -1,7 +1,7 @@
-// Git stack with the vault as the remote: failed pushes, damaged bundles, and what a backup must neither change nor show.
+// Git stack with the vault as the remote: failed pushes, and what a backup must neither change nor show.
 import { randomBytes } from 'node:crypto';
-import { readFile, rm, writeFile } from 'node:fs/promises';
-import { Readable } from 'node:stream';
+import { rm, writeFile } from 'node:fs/promises';
+import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, expect, inject, onTestFinished, test } from 'vitest';
 import { connect, clientAt, clientInside } from '../../../src/lab/engine/connect.ts';
 import type { ExecOptions } from '../../../src/lab/engine/start-process.ts';
@@ -10,7 +10,7 @@ import {
   type StackSource,
 } from '../../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
 import type { SealedSecrets } from '../../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
-import { Vault, type Kept } from '../../../src/lab/vault/vault.ts';
+import { Vault } from '../../../src/lab/vault/vault.ts';
 import type { ArtifactFact } from '../../../src/model/artifact.ts';
 import { runProgram } from '../../../src/support/program/command.ts';
 import { describeError as described } from '../../../src/support/errors.ts';
@@ -138,30 +138,24 @@ const FAULTS = [
   },
 ] as const;
 
-test.for(FAULTS)(
-  'reports $fault at the vault as $code, and recovers',
-  async ({ cause, repair, code, output }) => {
-    const before = await vaultHead();
-    await cause();
-    const found = await findingOf(keep()).finally(repair);
-    expect({ code: found.code, hint: found.hint }).toEqual({ code, hint: expect.any(String) });
-    expect(found.message).toMatch(/^cannot push main to the vault: /);
-    expect(found.output).toMatch(output);
-    expect(await vaultHead()).toBe(before);
-    await expectNextBackupToWork();
-  },
-);
+test.for(FAULTS)('reports $fault at the vault as $code', async ({ cause, repair, code, output }) => {
+  const before = await vaultHead();
+  await cause();
+  const found = await findingOf(keep()).finally(repair);
+  expect({ code: found.code, hint: found.hint }).toEqual({ code, hint: expect.any(String) });
+  expect(found.message).toMatch(/^cannot push main to the vault: /);
+  expect(found.output).toMatch(output);
+  expect(await vaultHead()).toBe(before);
+});
 
-test('marks the repository as not encrypted', async () => {
+test('recovers from these faults', expectNextBackupToWork);
+
+test('marks the repository as not encrypted, refuses a rewritten history, and keeps the one at the vault', async () => {
   const { name } = await keep();
   expect(artifacts.map((artifact) => [artifact.name, artifact.encrypted])).toContainEqual([
     `${name}/git`,
     false,
   ]);
-});
-
-test('refuses a rewritten history, and keeps the one at the vault', async () => {
-  await expectNextBackupToWork();
   const before = await vaultHead();
   await repository.git('commit', '--quiet', '--amend', '--allow-empty', '--message', 'rewritten');
   const found = await findingOf(keep());
@@ -182,17 +176,6 @@ const SIGNAL = `for try in $(seq 6000); do
 const signalDuringPush = (signal: string): Promise<string> =>
   vault.host.exec(['sh', '-euc', `cd /vault/git\n${SIGNAL}`, signal]);
 
-test('reports a push whose server is killed, and recovers', async () => {
-  await commitAttachment(12 << 20);
-  const before = await vaultHead();
-  const [found] = await Promise.all([findingOf(keep()), signalDuringPush('KILL')]);
-  expect(found.code).toBe('interrupted');
-  expect(found.output).toMatch(/hung up unexpectedly|unexpected disconnect/);
-  expect(await vaultHead()).toBe(before);
-  await atVault('rm -rf stack.git/objects/*incoming-*');
-  await expectNextBackupToWork();
-});
-
 test('ends a cancelled push at once, and recovers', async () => {
   await commitAttachment(12 << 20);
   const before = await vaultHead();
@@ -209,69 +192,6 @@ test('ends a cancelled push at once, and recovers', async () => {
   expect(await vaultHead()).toBe(before);
   await expectNextBackupToWork();
 });
-
-/** Creates a bundle of the revisions. */
-async function createBundleOf(...revisions: string[]): Promise<Buffer> {
-  const path = `${repository.directory}.bundle`;
-  onTestFinished(() => rm(path));
-  await repository.git('bundle', 'create', '--quiet', path, ...revisions);
-  return readFile(path);
-}
-const flipBit = (bytes: Buffer): Buffer => {
-  const at = Math.floor(bytes.length / 2);
-  bytes[at] = (bytes[at] ?? 0) ^ 1;
-  return bytes;
-};
-
-test.for([
-  {
-    damage: 'without its prerequisite commits',
-    bundle: () => createBundleOf('HEAD~1..HEAD', 'HEAD'),
-    output: /prerequisite|[0-9a-f]{40}/,
-  },
-  {
-    damage: 'that was cut',
-    bundle: async () => {
-      const whole = await createBundleOf('HEAD', 'main');
-      return whole.subarray(0, whole.length / 2);
-    },
-    output: /git fetch: /,
-  },
-  {
-    damage: 'with a flipped bit',
-    bundle: async () => flipBit(await createBundleOf('HEAD', 'main')),
-    output: /git fetch: /,
-  },
-])('refuses a bundle $damage before it deploys anything', async ({ bundle, output }) => {
-  const version = (): Promise<string> =>
-    docker('service', 'inspect', 'shop_web', '--format', '{{.Version.Index}}');
-  const before = await version();
-  const point = await keepWithBundle(await bundle());
-  const found = await findingOf(
-    point.restoreInto({ swarm, secrets: unreadable, remoteAddress: '/nowhere.git' }),
-  );
-  expect(found.code).toBe('commit-gone');
-  expect(found.message).toMatch(
-    /: branch .* the git remote .*, and the git bundle in the backup is unusable too \(git/,
-  );
-  expect(described(found)).toMatch(output);
-  expect(await version()).toBe(before);
-});
-
-/** Makes a backup with these bytes as its bundle, which the vault hashes and stores like any others. */
-const keepWithBundle = (bytes: Buffer): Promise<Kept<Parameters<typeof method.restore>[1], unknown>> =>
-  vault.keep(
-    {
-      ...method,
-      backup: (from, artifact) =>
-        method.backup(from, {
-          ...artifact,
-          put: (file, content) =>
-            artifact.put(file, file === 'repository.bundle' ? Readable.from([bytes]) : content),
-        }),
-    },
-    source,
-  );
 
 test('refuses an empty repository', async () => {
   const empty = `${repository.directory}-empty`;

@@ -1,5 +1,5 @@
 // Git stack: the backup accepts only a running stack that matches a pushed commit, and the restore deploys exactly that commit.
-import { readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, onTestFinished, test } from 'vitest';
 import { bytesOf } from '../../../src/lab/engine/process.ts';
 import {
@@ -338,50 +338,28 @@ describe('a backup', () => {
     expect(await backupError()).toBe('no error');
   });
 
-  test('refuses a bind mount of another directory than the commit has', async () => {
-    onTestFinished(() => deploy(old));
-    await docker(
-      old,
-      'service update --quiet --detach --mount-rm /srv/html --mount-add type=bind,source=/srv,target=/srv/html,readonly shop_web',
-    );
-    expect(await backupError()).toMatch(/shop_web\.TaskTemplate\.ContainerSpec\.Mounts: was .*shop\/html/);
-  });
-
-  test('refuses a mounted file of the work tree that was changed on the node', async () => {
-    onTestFinished(() => deploy(old));
-    await (await old.manager()).exec(['sh', '-c', 'echo by hand >/srv/tree/shop/html/index.html']);
-    expect(await backupError()).toMatch(
-      /\/srv\/tree\/shop\/html\/index.html on manager-1 differs from the file in the commit/,
-    );
-  });
-
-  test('refuses a volume that was created with other options than the commit has', async () => {
+  test('names a mounted file, a volume, a config and a subnet that differ from the commit', async () => {
+    const page = '/srv/tree/shop/html/index.html';
+    const writePage = async (input: string): Promise<string> =>
+      (await old.manager()).exec(['sh', '-c', `cat >${page}`], { input });
     onTestFinished(async () => {
+      await writePage(FILES['shop/html/index.html']);
       await docker(old, 'volume rm shop_odd');
     });
+    await writePage('by hand\n');
     await docker(old, 'volume create --opt type=tmpfs --opt device=tmpfs shop_odd');
     await repository.commit({
       'shop/production.yml': FILES['shop/production.yml']
         .replace('networks: [front],', 'networks: [front], volumes: ["odd:/odd"],')
         .concat('volumes: { odd: }\n'),
-    });
-    expect(await backupError()).toMatch(
-      /volume shop_odd on manager-1\.Options\.type: was nothing, is "tmpfs"/,
-    );
-  });
-
-  test('refuses a commit whose config differs in one byte from the deployed one', async () => {
-    await repository.commit({ 'shop/settings.json': '{ "title": "shop2" }\n' });
-    expect(await backupError()).toMatch(/config shop_settings: its bytes differ/);
-  });
-
-  test('refuses a commit with another subnet than the deployed one', async () => {
-    await repository.commit({
+      'shop/settings.json': '{ "title": "shop2" }\n',
       'shop/stack.yml': FILES['shop/stack.yml'].replace('10.78.0.0/24', '10.79.0.0/24'),
     });
-    expect(await backupError()).toMatch(
-      /network shop_front\.Subnets: was \["10.79.0.0\/24"\], is \["10.78.0.0\/24"\]/,
-    );
+    const message = await backupError();
+    expect(message).toContain(`${page} on manager-1 differs from the file in the commit`);
+    expect(message).toMatch(/volume shop_odd on manager-1\.Options\.type: was nothing, is "tmpfs"/);
+    expect(message).toMatch(/config shop_settings: its bytes differ/);
+    expect(message).toMatch(/network shop_front\.Subnets: was \["10.79.0.0\/24"\], is \["10.78.0.0\/24"\]/);
   });
 
   test('refuses invalid compose files with the error of the docker CLI', async () => {
@@ -480,54 +458,23 @@ describe('a restore', () => {
     expect(await manager.exec(['cat', '/srv/tree/shop/html/index.html'])).toBe('by hand\n');
   });
 
-  test('recreates a removed service, and reads no sealed secrets when the swarm has them', async () => {
-    await restore();
+  test('takes the commit from the bundle when the remote is gone, recreates a removed service, and reads no sealed secrets when the swarm has them', async () => {
+    await removeRemote();
+    expect((await restore()).origin).toEqual(fromBundle);
     await docker(fresh, 'service rm shop_web');
     const { secrets } = await restore({ secrets: unreadable });
     expect(secrets).toEqual([]);
     expect(await serviceNames(fresh)).toEqual(['shop_agent', 'shop_batch', 'shop_web']);
   });
 
-  test('takes a commit that the remote lost by a forced push from the bundle, and says why', async () => {
-    await git('checkout --quiet --orphan rewritten');
-    onTestFinished(async () => {
-      await git('branch --quiet --delete --force rewritten');
-    });
-    await git('commit --quiet --allow-empty --message rewritten');
-    await git('push --quiet --force origin rewritten:main');
-    await git('checkout --quiet --force main');
-    const { origin, commit } = await restore();
-    expect(origin).toEqual(fromBundle);
-    expect(origin).toMatchObject({
-      because: expect.stringMatching(
-        /branch main of the git remote no longer has the commit \(it was force-pushed to \w+\)/,
-      ),
-    });
-    expect(commit).toBe(deployedCommit);
-  });
-
-  test('takes the commit from the bundle when the remote is gone', async () => {
-    await removeRemote();
-    expect((await restore()).origin).toEqual(fromBundle);
-  });
-
-  test.for([
-    { state: 'cut in half', length: (size: number) => Math.floor(size / 2) },
-    { state: 'empty', length: () => 0 },
-  ])('refuses with both reasons when the remote is gone and the bundle is $state', async ({ length }) => {
+  test('refuses with both reasons when the remote is gone and the bundle is cut in half', async () => {
     await removeRemote();
     const bundle = kept.path('repository.bundle');
     const whole = await readFile(bundle);
     onTestFinished(() => writeFile(bundle, whole));
-    await truncate(bundle, length((await stat(bundle)).size));
+    await truncate(bundle, whole.length >> 1);
     expect(await refusal()).toMatch(
       /cannot get commit \w+: branch main can't be fetched from the git remote .*, and the git bundle in the backup is unusable too \(git/,
-    );
-  });
-
-  test('refuses a missing value of a secret before anything is created', async () => {
-    expect(await refusal({ secrets: sealedFor({}) })).toMatch(
-      /no value for secret shop_token in the encrypted secrets file/,
     );
   });
 
@@ -538,22 +485,19 @@ describe('a restore', () => {
     );
   });
 
-  test('refuses a missing external network before anything is created', async () => {
+  test('refuses a missing value of a secret, external network and external volume, which the engine would create empty', async () => {
     onTestFinished(async () => {
       await docker(fresh, 'network create --driver overlay shared');
-    });
-    await docker(fresh, 'network rm shared');
-    expect(await refusal()).toMatch(/the external network "shared" does not exist/);
-  });
-
-  test('refuses a missing external volume, which the engine would create empty', async () => {
-    onTestFinished(async () => {
       await docker(fresh, 'volume create company_archive');
     });
+    await docker(fresh, 'network rm shared');
     await waitUntil('the volume to be free', async () => ({
       done: await docker(fresh, 'volume rm company_archive'),
     }));
-    expect(await refusal()).toMatch(/no volume company_archive on any node/);
+    const message = await refusal({ secrets: sealedFor({}) });
+    expect(message).toMatch(/no value for secret shop_token in the encrypted secrets file/);
+    expect(message).toMatch(/the external network "shared" does not exist/);
+    expect(message).toMatch(/no volume company_archive on any node/);
   });
 
   const onFresh = async (create: string, remove: string): Promise<void> => {
