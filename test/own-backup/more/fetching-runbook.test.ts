@@ -7,11 +7,14 @@ import { stringify } from 'yaml';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
-import { type ExpectedFinding, expectVerdict } from '../../support/expected-finding.ts';
+import { expectFinding, expectVerdict } from '../../support/expected-finding.ts';
+import { reasonsOf } from '../../support/findings.ts';
 import { runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 
 const IMAGE = 'registry.example.com/shop/pages:1';
+/** No drill names it. */
+const OTHER = 'registry.example.com/ops/tar:2';
 const COMPOSE = {
   services: {
     web: {
@@ -46,19 +49,28 @@ docker compose run --rm -T -e RESTIC_PASSWORD -e AWS_ACCESS_KEY_ID -e AWS_SECRET
 docker service create --name fetch --restart-condition none --detach=false --mode replicated-job -e RESTIC_PASSWORD=$RESTIC_PASSWORD -e AWS_ACCESS_KEY_ID=a -e AWS_SECRET_ACCESS_KEY=b ${IMAGE} restic -r s3:s3.amazonaws.com/shop-restic/a check
 docker service rm fetch`;
 
+/** Follows `BUCKETS`, and compares with what that has fetched. */
 const SSH = (data: string): string => `
 newest=$(ssh backup@nas.example.com 'ls -t /volume1/nightly/*.tar | head -1')
 scp "backup@nas.example.com:$newest" /tmp/pages.tar
-tar -xf /tmp/pages.tar -C $data
-rsync -a -e 'ssh -p 2222' 10.0.5.7:mirror/ /tmp/mirror
+cmp /tmp/pages.tar /tmp/s3cmd.tar
+rsync -a -e 'ssh -p 2222' 10.0.5.7:mirror/ /tmp/synced
 restic -r sftp:backup@nas.example.com:/volume1/restic restore latest --host node-1 --target /tmp/restic
 [ "$(restic -r /srv/restic snapshots --json | jq length)" = 1 ] || exit 1
+said=$(RESTIC_PASSWORD=old restic -r /srv/restic snapshots 2>&1 || true)
+[[ $said = *'wrong password'* ]] || exit 1
 mkdir -p /tmp/borg && (cd /tmp/borg && borg extract "ssh://u1@box.example.com:23/./borg::$(borg list --short --last 1 ssh://u1@box.example.com:23/./borg)")
-for copy in /tmp/mirror /tmp/restic${data}/pages /tmp/borg/pages; do cmp $copy/index.html $data/index.html; done
+for copy in /tmp/synced /tmp/restic${data}/pages /tmp/borg/pages; do cmp $copy/index.html $data/index.html; done
 docker compose run --rm -T web ssh backup@nas.example.com ls /volume1/nightly`;
 
+const UNKNOWN_TO_LAB = `
+set +e
+docker run --rm ${OTHER} true
+set -e
+scp backup@nas2:/volume1/nightly/pages-1.tar /tmp`;
+
 const undo = new AsyncDisposableStack();
-let reports: Readonly<Record<'buckets' | 'ssh' | 'password' | 'host' | 'damaged', Report>>;
+let reports: Readonly<Record<'fetching' | 'unknown' | 'damaged', Report>>;
 let stores: { before: string[]; after: string[] };
 
 beforeAll(async () => {
@@ -118,36 +130,27 @@ beforeAll(async () => {
     ).flat();
   const before = await listStores();
   reports = await runDrills({
-    buckets: await drill(
-      'buckets',
-      BUCKETS,
+    fetching: await drill(
+      'fetching',
+      BUCKETS + SSH(shop.data),
       {
         restore: {
           's3://shop-backups/nightly/': { files: `${tars}/pages-1.tar` },
           's3:http://192.168.7.9:9000/mirror/pages': { files: pages },
           's3:s3.amazonaws.com/shop-restic/a': { repository: pages },
+          ...onNas.restore,
+          ...local.restore,
+          'ssh://10.0.5.7:2222/~/mirror': { files: pages },
+          'sftp:backup@nas.example.com:/volume1/restic': { repository: pages },
+          'ssh://u1@box.example.com:23/./borg': {
+            repository: '/pages',
+            from: { borg: '../borg', env: '../ops/borg.env' },
+          },
         },
       },
       ['awscli', 's3cmd'],
     ),
-    ssh: await drill('ssh', SSH(shop.data), {
-      restore: {
-        ...onNas.restore,
-        ...local.restore,
-        'ssh://10.0.5.7:2222/~/mirror': { files: pages },
-        'sftp:backup@nas.example.com:/volume1/restic': { repository: pages },
-        'ssh://u1@box.example.com:23/./borg': {
-          repository: '/pages',
-          from: { borg: '../borg', env: '../ops/borg.env' },
-        },
-      },
-    }),
-    password: await drill(
-      'password',
-      'RESTIC_PASSWORD=old restic -r /srv/restic restore latest --target $data',
-      local,
-    ),
-    host: await drill('host', 'scp backup@nas2:/volume1/nightly/pages-1.tar /tmp', onNas),
+    unknown: await drill('unknown', UNKNOWN_TO_LAB, onNas),
     damaged: await drill('damaged', '', {
       ...local,
       from: { restic: '../damaged', env: '../ops/backup.env' },
@@ -159,16 +162,12 @@ afterAll(() => undo.disposeAsync());
 
 const resultOf = ({ verdict, reason }: Report): string => `${verdict}: ${reason}`;
 
-test('aws, s3cmd, rclone and restic find their buckets, also from a container and a service', () => {
-  expect(resultOf(reports.buckets)).toMatch(/^recovered/);
-});
-
-test('ssh, scp, rsync, restic and borg find the newest backup on their hosts', () => {
-  expect(resultOf(reports.ssh)).toMatch(/^recovered/);
+test('each tool finds the newest backup in its bucket or on its host, and a repository only with the real password', () => {
+  expect(resultOf(reports.fetching)).toMatch(/^recovered/);
 });
 
 test('the report says that the keys were not tried, and what the copy has', () => {
-  const text = JSON.stringify(reports.ssh);
+  const text = JSON.stringify(reports.fetching);
   expect(text).toContain('/volume1/nightly: replaced by a lab server that accepts any key');
   expect(text).toMatch(/\/srv\/restic: is a copy with only snapshot \w{8}"/);
 });
@@ -177,21 +176,17 @@ test('nothing is written to the real repositories', () => {
   expect(stores.after).toEqual(stores.before);
 });
 
-const failedWith = (error: string): ExpectedFinding => ({
-  code: 'runbook-command-failed',
-  params: { line: 6, error: expect.stringContaining(error) },
-});
-
-test('the password of the runbook has to be that of the real repository', () => {
-  expectVerdict(reports.password, 'not-recovered', failedWith('wrong password'));
-});
-
-test('a host that no entry names blames nobody', () => {
-  const { advice } = expectVerdict(reports.host, 'inconclusive', {
-    code: 'runbook-needs-network',
-    params: { line: 6, host: 'nas2', continued: false },
+test('an image and a host that the drill does not name blame nobody', () => {
+  const { advice } = expectVerdict(reports.unknown, 'inconclusive', {
+    code: 'runbook-needs-image',
+    params: { line: 7, image: OTHER },
   });
-  expect(reports.host.failure?.hint).toContain(advice?.[0]);
+  expect(reports.unknown.failure?.hint).toContain(advice?.[0]);
+  expectFinding(reasonsOf(reports.unknown), {
+    is: 'doubt',
+    code: 'runbook-needs-network',
+    params: { line: 9, host: 'nas2', continued: false },
+  });
 });
 
 test('a damaged pack is found when the repository is copied', () => {

@@ -189,6 +189,19 @@ async function writeForgotten(): Promise<string> {
   });
 }
 
+const PHP_ERROR =
+  '[Sat Jan 09 02:00:00.000000 2027] [php:error] [pid 17:tid 17] [client 10.0.0.2:40000] PHP Fatal error:  Declaration of action_plugin_banner::getConf() must be compatible with Plugin::getConf(setting) in /storage/lib/plugins/banner/action.php on line 4';
+
+/** As Apache with a plugin that its PHP refuses. */
+const BROKEN_PAGE = `
+import http.server
+class Page(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        print("${PHP_ERROR}", flush=True)
+        self.send_response(500)
+        self.end_headers()
+http.server.HTTPServer(("", 80), Page).serve_forever()`;
+
 /** Each part loads without an error, and is too old, incomplete or of no use to its service. */
 async function writeUnusable(): Promise<string> {
   const lastMonth = daysAgo(31);
@@ -205,6 +218,7 @@ async function writeUnusable(): Promise<string> {
     web: { ...idle, command: ['sh', '-c', `echo "KeyError: 'SHOP_KEY'" >&2; exit 1`] },
     worker: { ...idle, command: ['sh', '-c', 'sleep 4; exit 1'], volumes: ['uploads:/uploads'] },
     notes: asUser('data:/data'),
+    pages: { ...idle, command: ['python3', '-c', BROKEN_PAGE], ports: ['8080:80'] },
   };
   const writeDrill = await writeStack('unusable', services, ['db', 'keys', 'uploads', 'data']);
   return writeDrill({
@@ -223,6 +237,7 @@ async function writeUnusable(): Promise<string> {
       { sql: 'select count(*) from customers', 'at-least': 1 },
       { count: '*', in: 'keys', 'at-least': 1 },
       { command: 'true', in: 'web' },
+      { http: ':8080/' },
       { command: String.raw`printf '\141lice\n'; exit 3`, in: 'notes' },
     ],
     // A command that fails is tried again for this long. A crash counts after two minutes.
@@ -364,6 +379,13 @@ describe('a first night', needs('root', 'restic', 'sqlite3'), () => {
         code: 'expectation-service-not-ready',
         subject: 'web',
         params: { error: `the log of service "web" says "KeyError: 'SHOP_KEY'"` },
+      },
+    ],
+    [
+      'a page that fails, and quotes the log of its service',
+      {
+        code: 'expectation-not-met',
+        params: { result: expect.stringMatching(/status 500 .*must be compatible with/) },
       },
     ],
     [

@@ -1,5 +1,5 @@
 // A manifest also decides after a runbook, in a TypeScript drill, with a snapshot for each node, and in the search for the last good backup.
-import { cp, mkdir, rm } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rm, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
@@ -9,7 +9,7 @@ import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { DrillRun } from '../../support/drill-run.ts';
 import { writeManifestOf } from '../../support/manifest-of.ts';
 import { needs } from '../../support/needs.ts';
-import { runDrills } from '../support/drills.ts';
+import { objectionsOf, runDrills } from '../support/drills.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 import { expectVerdict } from '../../support/expected-finding.ts';
 
@@ -30,8 +30,13 @@ const STACK = {
 
 /** A TypeScript drill writes its own markers into the first volume, so that one survives. */
 const WITH_STATE = {
-  services: { web: { ...STACK.services.web, volumes: ['state:/state', ...STACK.services.web.volumes] } },
-  volumes: { state: {}, ...STACK.volumes },
+  services: {
+    web: {
+      ...STACK.services.web,
+      volumes: ['state:/state', ...STACK.services.web.volumes, 'plugins:/plugins'],
+    },
+  },
+  volumes: { state: {}, ...STACK.volumes, plugins: {} },
 };
 
 const RUNBOOK = `set -e
@@ -41,14 +46,18 @@ done
 docker stack deploy --detach=true -c /opt/shop.yml shop
 `;
 
-const inTypeScript = (repository: string, data: string): string => `
+const inTypeScript = (data: string): string => `
 import { disasters, drill, stack, storedBackup } from 'swarm-drill';
 
 const shop = await stack({ shop: '../deploy/with-state.yml' }, { images: '../images.tar' });
-const night = storedBackup({ restic: '../${repository}', env: '../ops/backup.env' });
-const volumes = { uploads: night.files('${data}/uploads'), themes: night.files('${data}/themes') };
+const night = storedBackup({ restic: '../with-empty', env: '../ops/backup.env' });
+const volumes = {
+  uploads: night.files('${data}/uploads'),
+  themes: night.files('${data}/themes'),
+  plugins: night.files('${data}/plugins'),
+};
 
-export default drill('${repository}', {
+export default drill('a volume is lost', {
   topology: shop.topology,
   images: shop.images,
   objectives: {},
@@ -76,7 +85,7 @@ interface Job {
 
 describe('a manifest', needs('root', 'restic'), () => {
   let shop: Shop;
-  let reports: Readonly<Record<string, Report>>;
+  let reports: Readonly<Record<'runbook' | 'nodes' | 'typed', Report>>;
 
   async function backUp({
     to,
@@ -94,6 +103,7 @@ describe('a manifest', needs('root', 'restic'), () => {
       node: host,
       at,
     });
+    await utimes(join(shop.data, 'manifest.json.gz'), at, at);
     for (const [name, path] of live)
       await cp(path, join(shop.data, name), { recursive: true, preserveTimestamps: true });
     if (exclude) await rm(join(shop.data, exclude), { recursive: true });
@@ -101,7 +111,7 @@ describe('a manifest', needs('root', 'restic'), () => {
   }
 
   const from = (repository: string) => ({ restic: `../${repository}`, env: '../ops/backup.env' });
-  const writeDrill = (name: string, repository: string, changes: Partial<BackupDrillInput> = {}) =>
+  const writeDrill = (name: string, repository: string, changes: Partial<BackupDrillInput>) =>
     shop.writeDrill(name, {
       stack: { shop: '../deploy/files.yml' },
       from: from(repository),
@@ -109,25 +119,6 @@ describe('a manifest', needs('root', 'restic'), () => {
       expect: [{ command: 'cat /uploads/2025/1.txt', in: 'web', contains: '2025' }],
       ...changes,
     });
-  const byRunbook = (repository: string) =>
-    writeDrill(`runbook-${repository}`, repository, {
-      restore: {
-        '/srv/uploads': { files: `${shop.data}/uploads` },
-        '/srv/themes': { files: `${shop.data}/themes` },
-      },
-      runbook: { run: '../ops/restore.sh', place: { '/opt/shop.yml': '../deploy/files.yml' } },
-    });
-  const fromNodes = (repository: string) =>
-    writeDrill(repository, repository, {
-      restore: {
-        uploads: { files: `${shop.data}/uploads`, from: { ...from(repository), host: 'node-1' } },
-        themes: { files: `${shop.data}/themes`, from: { ...from(repository), host: 'node-2' } },
-      },
-    });
-  async function typed(repository: string): Promise<string> {
-    await shop.write(`drills/typed-${repository}.drill.ts`, inTypeScript(repository, shop.data));
-    return join(shop.path, `drills/typed-${repository}.drill.ts`);
-  }
 
   beforeAll(async () => {
     shop = await Shop.open();
@@ -139,59 +130,81 @@ describe('a manifest', needs('root', 'restic'), () => {
       for (const number of [1, 2, 3, 4])
         await shop.write(`live/${directory}/${number}.txt`, directory, daysAgo(9));
     await mkdir(join(shop.path, 'live/nothing'));
-    await backUp({ to: 'whole' });
     await backUp({ to: 'lacking', exclude: 'themes/dark' });
-    await backUp({ to: 'empty', volumes: { uploads: 'uploads', themes: 'nothing' } });
-    for (const [to, exclude] of [['nodes-whole'], ['nodes-lacking', 'themes/dark']] as const) {
-      await backUp({ to, volumes: { uploads: 'uploads' } });
-      await backUp({ to, volumes: { themes: 'themes' }, host: 'node-2', ...(exclude && { exclude }) });
-    }
+    await backUp({
+      to: 'with-empty',
+      volumes: { uploads: 'uploads', themes: 'themes', plugins: 'nothing' },
+      exclude: 'themes/dark',
+    });
+    await backUp({ to: 'nodes', volumes: { uploads: 'uploads' } });
+    await backUp({ to: 'nodes', volumes: { themes: 'themes' }, host: 'node-2' });
+    await shop.write('drills/typed.drill.ts', inTypeScript(shop.data));
     reports = await runDrills({
-      'runbook-whole': await byRunbook('whole'),
-      'runbook-lacking': await byRunbook('lacking'),
-      'nodes-whole': await fromNodes('nodes-whole'),
-      'nodes-lacking': await fromNodes('nodes-lacking'),
-      unasked: await writeDrill('unasked', 'whole', { expect: [UNFILLED], rto: '1h' }),
-      'only-files': await writeDrill('only-files', 'whole', {
-        expect: [{ files: 'uploads/2025/*', 'at-least': 1 }],
+      runbook: await writeDrill('runbook', 'lacking', {
+        restore: {
+          '/srv/uploads': { files: `${shop.data}/uploads` },
+          '/srv/themes': { files: `${shop.data}/themes` },
+        },
+        runbook: { run: '../ops/restore.sh', place: { '/opt/shop.yml': '../deploy/files.yml' } },
       }),
-      'typed-empty': await typed('empty'),
-      'typed-lacking': await typed('lacking'),
+      nodes: await writeDrill('nodes', 'nodes', {
+        restore: {
+          uploads: { files: `${shop.data}/uploads`, from: { ...from('nodes'), host: 'node-1' } },
+          themes: { files: `${shop.data}/themes`, from: { ...from('nodes'), host: 'node-2' } },
+        },
+        expect: [UNFILLED],
+        rto: '1h',
+      }),
+      typed: join(shop.path, 'drills/typed.drill.ts'),
     });
   });
   afterAll(() => shop[Symbol.asyncDispose]());
 
-  test.for(['runbook-whole', 'nodes-whole', 'unasked', 'only-files'])(
-    '%s has all that production had',
+  test('of each node proves the data of a drill that asks nothing', () => {
+    expect(reports.nodes.verdict, reports.nodes.reason).toBe('recovered');
+    expect(reports.nodes.basis?.comparedWith).toBe('production');
+  });
+
+  test.for(['runbook', 'typed'] as const)(
+    '%s: names the missing directory, and passes the whole volume',
     (name) => {
-      expect(reports[name]?.verdict, reports[name]?.reason).toBe('recovered');
-      expect(reports[name]?.basis?.comparedWith).toBe('production');
+      expectVerdict(reports[name], 'not-recovered', {
+        code: 'production-directory-missing',
+        params: { path: 'themes/dark', files: 4 },
+      });
+      const { checks } = reports[name];
+      expect(checks.filter(({ result, subject }) => result === 'fail' && subject !== 'themes')).toEqual([]);
+      expect(checks).toContainEqual(
+        expect.objectContaining({ kind: 'matches-production', subject: 'uploads', result: 'pass' }),
+      );
     },
   );
 
-  test('a TypeScript drill restores a volume that was empty in production', () => {
-    const { checks = [] } = reports['typed-empty'] ?? {};
-    expect(checks.filter(({ result }) => result === 'fail')).toEqual([]);
-    expect(checks).toContainEqual(
-      expect.objectContaining({ kind: 'matches-production', subject: 'uploads', result: 'pass' }),
+  test('leaves nothing in doubt after a runbook', () => {
+    expect(objectionsOf(reports.runbook).filter(({ is }) => is === 'doubt')).toEqual([]);
+  });
+
+  test('lets a TypeScript drill restore a volume that was empty in production', () => {
+    expect(reports.typed.checks).toContainEqual(
+      expect.objectContaining({ kind: 'files-arrived', subject: 'plugins', result: 'pass' }),
     );
   });
 
-  test.for(['runbook-lacking', 'nodes-lacking', 'typed-lacking'])('%s lacks a directory', (name) => {
-    expectVerdict(reports[name] as Report, 'not-recovered', {
-      code: 'production-directory-missing',
-      params: { path: 'themes/dark', files: 4 },
-    });
-  });
-
-  test('leads --last-good past each backup that lacks what its own manifest lists', async () => {
+  test('leads --last-good past each backup that lacks what its own manifest lists, and proves the good one without a service', async () => {
     await backUp({ to: 'nights', at: daysAgo(2.5) });
     for (const days of [1.5, 0.5]) await backUp({ to: 'nights', at: daysAgo(days), exclude: 'themes/dark' });
-    await using run = await DrillRun.start({}, await writeDrill('nights', 'nights'), '--last-good');
+    const drill = await writeDrill('nights', 'nights', {
+      expect: [{ files: 'uploads/2025/*', 'at-least': 1 }],
+    });
+    await using run = await DrillRun.start({}, drill, '--last-good');
     const { stdout, exitCode } = await run.program;
     expect(stdout).toMatch(
       new RegExp(`^  themes: snapshot \\w+, ${daysAgo(2.5).toISOString().slice(0, 10)} `, 'm'),
     );
     expect(exitCode).toBe(0);
+    const last = (await readdir(run.reports)).sort().findLast((name) => /^\d{4}-/.test(name)) ?? '';
+    const good = JSON.parse(await readFile(join(run.reports, last, 'nights/report.json'), 'utf8')) as Report;
+    expect(good.verdict, good.reason).toBe('recovered');
+    expect(good.basis?.comparedWith).toBe('production');
   });
 });

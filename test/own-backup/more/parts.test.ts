@@ -58,7 +58,6 @@ beforeAll(async () => {
   await add(2026);
   await shop.backUp({ at: daysAgo(1.3) });
   pack = (await execa('find', [join(shop.path, 'backup/data'), '-size', '+900k'])).stdout;
-  await add(2024);
   await add(2025);
   await shop.write('srv/photos/config/index.html', 'all about tulips');
   await shop.backUp();
@@ -74,14 +73,14 @@ test('`validate` counts only the part', async () => {
   );
 });
 
-test('the first night restores a third, counts all files, and names what never was', async () => {
+test('the first night restores a half, counts all files, and names what never was', async () => {
   const report = await night();
   expect(resultOf(report)).toMatch(/^recovered/);
   expect(report.stored?.parts).toMatchObject([
     {
-      all: { files: 31 },
+      all: { files: 21 },
       restored: { files: 11 },
-      never: [{ folder: '2025' }, { folder: '2026' }],
+      never: [{ folder: '2026' }],
       estimate: { isLowerBound: false },
     },
   ]);
@@ -90,38 +89,39 @@ test('the first night restores a third, counts all files, and names what never w
   );
 });
 
-test('an answer that may need an absent file proves nothing, and says so', async () => {
-  await writeDrill({ expect: [PAGE, { http: ':8080/2024/1.dng' }] });
-  expectVerdict(await night(), 'inconclusive', {
+test('a lost pack is found on the night of its part', async () => {
+  const report = await night();
+  expect(resultOf(report)).toMatch(/^not-recovered: .*restic repository/);
+  expect(report.stored?.parts).toMatchObject([{ restored: { files: 0 }, recent: { files: 11 } }]);
+});
+
+test('that part comes again in the next night, and an answer that may need an absent file proves nothing', async () => {
+  await rename(`${pack}.lost`, pack);
+  await writeDrill({ expect: [PAGE, { http: ':8080/2025/1.dng' }] });
+  const report = await night();
+  expect(report.stored?.parts).toMatchObject([{ recent: { files: 21 }, never: [] }]);
+  expectVerdict(report, 'inconclusive', {
     code: 'expectation-may-need-other-part',
     params: { result: expect.stringContaining('404') },
   });
-  await writeDrill();
-});
-
-test('a lost pack is found on the night of its part, which comes again in the next night', async () => {
-  const report = await night();
-  expect(resultOf(report)).toMatch(/^not-recovered: .*restic repository/);
-  expect(report.stored?.parts).toMatchObject([{ restored: { files: 0 }, recent: { files: 21 } }]);
-  await rename(`${pack}.lost`, pack);
-  expect((await night()).stored?.parts).toMatchObject([{ recent: { files: 31 }, never: [] }]);
 });
 
 test('`status` and the evidence have the share', async () => {
   const share =
-    'the restore target "photos" has 3.0 MB, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 100 % of the data. Each file has been restored at least once';
+    'the restore target "photos" has 2.0 MB, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 100 % of the data. Each file has been restored at least once';
   expect((await program('status', ...reports())).all).toContain(share);
   const statement = JSON.parse(
     await readFile(join(shop.path, 'reports/latest/evidence.json'), 'utf8'),
   ) as object;
   expect(statement).toMatchObject({
-    predicate: { results: { drills: [{ parts: [{ recent: { files: 31 } }] }] } },
+    predicate: { results: { drills: [{ parts: [{ recent: { files: 21 } }] }] } },
   });
 });
 
 test('a folder that is gone from the backup is found at once, though it is not its turn', async () => {
   await rm(join(shop.data, 'photos/2026'), { recursive: true });
   await shop.backUp({ at: daysAgo(0.1) });
+  await writeDrill({ expect: [PAGE] });
   expect(resultOf(await night())).toMatch(/^not-recovered: .*2026/);
 });
 

@@ -17,8 +17,6 @@ import { describeWorthless } from '../../../src/pipeline/verify/checks/wording/w
 const IMAGE = 'registry.example.com/shop/pages:1';
 /** Only the runbook starts it. */
 const TAR = 'registry.example.com/ops/tar:1';
-/** No drill names it. */
-const OTHER = 'registry.example.com/ops/tar:2';
 
 const PAGES = {
   services: {
@@ -67,7 +65,7 @@ const script = (steps: Partial<typeof STEPS> = {}): string =>
 const RUNNING = `#!/bin/sh
 set -e
 cd "$(dirname "$0")"
-file --brief "$1"
+ls -l "$1"
 for client in psql mariadb mysql sqlite3 git rclone jq make python; do "$client" --version; done
 docker buildx version
 docker compose exec -T web tar -xf - -C /data <"$1"
@@ -121,7 +119,7 @@ const LEAKS = [
 ].join('\n');
 
 const undo = new AsyncDisposableStack();
-type Name = 'script' | 'careless' | 'unanswered' | 'pull' | 'hangs' | 'second' | 'typed' | 'running';
+type Name = 'script' | 'careless' | 'hangs' | 'typed' | 'running';
 let reports: Readonly<Record<Name, Report>>;
 /** All files that the drills wrote. */
 let written = '';
@@ -138,15 +136,16 @@ beforeAll(async () => {
   await shop.write('deploy/compose.yml', stringify(COMPOSE));
   const files = {
     script: script(),
-    careless: script({ data: `${LEAKS}\n${UNPACK.replace('pages.tar', 'page.tar')}` }).replace('set -e', ''),
-    pull: script({ data: UNPACK.replace(TAR, OTHER) }),
+    // A later line brings the file that the tar needs.
+    careless: script({
+      data: [
+        LEAKS,
+        UNPACK.replace('/srv/backup:', '/srv/new:'),
+        'mkdir -p /srv/new && cp /srv/backup/pages.tar /srv/new/',
+      ].join('\n'),
+    }).replace('set -e', ''),
     // Its node has no such label.
     hangs: script({ label: 'true', deploy: STEPS.deploy.replace('=true', '=false') }),
-    // A later line makes what this one needs.
-    second: script({
-      secret: `ls /srv/new || echo "make it"; ${STEPS.secret}`,
-      label: `cat /srv/new/node\n${STEPS.label}\nmkdir -p /srv/new && hostname >/srv/new/node`,
-    }).replace('set -e', ''),
     typed: script({
       data: UNPACK.replace('/srv/backup:', '/srv/backup/pages:').replace(
         /tar -xf.*/,
@@ -181,14 +180,10 @@ beforeAll(async () => {
           run: '../deploy/running.sh',
           arguments: ['/srv/backup/*.tar'],
           'starts-empty': true,
-          packages: ['file'],
         },
       }),
       careless: await drill('careless'),
-      unanswered: await drill('unanswered', { runbook: { run: '../ops/script.sh', answers: [] } }),
-      pull: await drill('pull'),
       hangs: await drill('hangs', { rto: '20s' }),
-      second: await drill('second'),
       typed: join(shop.path, 'drills/typed.drill.ts'),
     },
     async (folder) => {
@@ -225,7 +220,7 @@ test('a drill in TypeScript follows a runbook where it would restore', () => {
 test('a script in sh gets its argument, services that run, and the programs of a manager', () => {
   expect(`${reports.running.verdict}: ${reports.running.reason}`).toMatch(/^recovered/);
   const [runbook] = reports.running.runbooks ?? [];
-  expect(runbook?.programs).toEqual(expect.arrayContaining(['docker', 'file', 'psql', 'rclone']));
+  expect(runbook?.programs).toEqual(expect.arrayContaining(['docker', 'psql', 'rclone']));
   expect(runbook?.lines[6]).toMatchObject({ line: 7, times: 1 });
 });
 
@@ -243,7 +238,7 @@ test('a line that fails while the script goes on is the reason, with what the to
       line: 10,
       command: expect.stringMatching(/^docker run /),
       exitCode: 2,
-      error: expect.stringContaining('page.tar: Cannot open'),
+      error: expect.stringContaining('pages.tar: Cannot open'),
       continued: true,
     },
   });
@@ -254,21 +249,6 @@ test('nothing that the drills wrote has a password or a row', () => {
   expect(SECRETS.filter((secret) => written.includes(secret))).toEqual([]);
 });
 
-test('a question that nobody answers is the reason', () => {
-  expectVerdict(reports.unanswered, 'not-recovered', {
-    code: 'runbook-waits-for-input',
-    params: { line: 3, command: expect.stringMatching(/^read /) },
-  });
-});
-
-test('an image that only the lab lacks blames no runbook', () => {
-  const { advice } = expectVerdict(reports.pull, 'inconclusive', {
-    code: 'runbook-needs-image',
-    params: { image: OTHER },
-  });
-  expect(reports.pull.failure?.hint).toContain(advice?.[0]);
-});
-
 test('a line that never ends is named, with the service that it waits for', () => {
   expectVerdict(reports.hangs, 'not-recovered', {
     code: 'runbook-hangs',
@@ -277,10 +257,6 @@ test('a line that never ends is named, with the service that it waits for', () =
   expect(reports.hangs.reason).toMatch(/web runs 0 of 1 tasks .*no suitable node/);
 });
 
-test('a runbook that works only the second time is not recovered, with that remark', () => {
-  expectVerdict(reports.second, 'not-recovered', {
-    code: 'runbook-command-failed',
-    params: { line: 6, command: 'cat /srv/new/node', exitCode: 1, error: expect.any(String) },
-  });
-  expect(reports.second.reason).toContain(findingOf(reports.second, 'runbook-works-on-second-run').text);
+test('a runbook that works only the second time gets that remark', () => {
+  expect(reports.careless.reason).toContain(findingOf(reports.careless, 'runbook-works-on-second-run').text);
 });

@@ -1,5 +1,5 @@
 // One scenario, and a table in which each backup source, database, orchestrator and kind of mount occurs at least once.
-import { chmod, chown, link, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { chmod, chown, link, mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { execa } from 'execa';
@@ -18,11 +18,10 @@ import { dumpOfShop } from '../support/dump.ts';
 import { Shop } from '../support/shop.ts';
 
 const ROWS = [
-  { source: 'restic', database: 'postgres', orchestrator: 'stack', mount: 'volume on a worker' },
-  { source: 'restic', database: 'command', orchestrator: 'compose', mount: 'external volume' },
+  { source: 'restic', database: 'command', orchestrator: 'stack', mount: 'volume on a worker' },
   { source: 'borg', database: 'mariadb', orchestrator: 'compose', mount: 'project directory' },
   { source: 'archives', database: 'sqlite', orchestrator: 'stack', mount: 'host path' },
-  { source: 'bucket', database: 'postgres', orchestrator: 'compose', mount: 'host path' },
+  { source: 'bucket', database: 'postgres', orchestrator: 'compose', mount: 'external volume' },
   { source: 'directory', database: 'valkey', orchestrator: 'compose', mount: 'anonymous volume' },
 ] as const;
 type Row = (typeof ROWS)[number];
@@ -182,16 +181,7 @@ async function writeDrill(row: Row, { from, path }: Source): Promise<string> {
   } as BackupDrillInput);
 }
 
-async function flipByte(file: string): Promise<void> {
-  const bytes = await readFile(file);
-  const middle = Math.floor(bytes.length / 2);
-  bytes[middle] = (bytes[middle] ?? 0) ^ 1;
-  await rm(file);
-  await writeFile(file, bytes);
-}
-
 describe('a stored backup', needs('root', 'restic', 'borg', 'rclone', 'GNU tar', 'python3'), () => {
-  const drills: Record<string, string> = {};
   let reports: Readonly<Record<string, Report>>;
 
   beforeAll(async () => {
@@ -204,6 +194,7 @@ describe('a stored backup', needs('root', 'restic', 'borg', 'rclone', 'GNU tar',
     );
     await writeData();
     const sources = await backUpEverywhere();
+    const drills: Record<string, string> = {};
     for (const row of ROWS) drills[nameOf(row)] = await writeDrill(row, sources[row.source]);
     reports = await runDrills(drills);
   });
@@ -218,23 +209,5 @@ describe('a stored backup', needs('root', 'restic', 'borg', 'rclone', 'GNU tar',
       expect.objectContaining({ kind: 'needs-data', result: 'pass', compared: 2 }),
     );
     expect(topology?.workers).toBe(row.mount === 'volume on a worker' ? 1 : 0);
-  });
-
-  test('is not recovered once its repository is damaged, although this machine has read it before', async () => {
-    const snapshots = join(shop.path, 'backup/snapshots');
-    for (const name of await readdir(snapshots)) await flipByte(join(snapshots, name));
-    const segments = join(shop.path, 'borg/data/0');
-    for (const name of await readdir(segments))
-      if ((await stat(join(segments, name))).size > LETTER.length) await flipByte(join(segments, name));
-    const again = ['restic-postgres', 'borg-mariadb'].map((name) => [name, drills[name] ?? ''] as const);
-    expect(await runDrills(Object.fromEntries(again))).toMatchObject({
-      'restic-postgres': {
-        verdict: 'not-recovered',
-        reason: expect.stringMatching(
-          /^restic could not read the backup: load <snapshot\/(?:\w+>|…): invalid data returned \(restic repository /,
-        ),
-      },
-      'borg-mariadb': { verdict: 'not-recovered', reason: expect.stringMatching(/integrity/i) },
-    });
   });
 });

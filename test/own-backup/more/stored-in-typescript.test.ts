@@ -12,19 +12,19 @@ import { needs } from '../../support/needs.ts';
 import { reasonsOf } from '../../support/findings.ts';
 import { like } from '../../support/expected-finding.ts';
 
-/** @param dumps folder of the dump that is restored; that of `seed` is complete, as are its uploads */
-const loseWorker = (dumps: string, uploads: string): string => `
+/** The dump and the uploads of `seed` are complete, and these are not. */
+const RESTORE_LESS = `
   disaster: ({ swarm }) => disasters.destroyNodes(swarm, 'worker-1'),
   async restore({ survivors }) {
     await recoveries.replaceLostNodes(survivors);
-    const { volumes, databases } = stored('DATA/${dumps}/shop-*.sql', 'DATA/${uploads}');
+    const { volumes, databases } = stored('DATA/lacking/shop-*.sql', 'DATA/fewer');
     await shop.restoreInto(survivors, { volumes });
     return shop.restoreInto(survivors, { databases });
   },`;
 
 const LOSE_VOLUME = `
   recoveryPoint: 'latest',
-  disaster: ({ swarm }) => disasters.removeVolumes(swarm, 'worker-1', 'shop_uploads'),
+  disaster: ({ swarm }) => disasters.removeVolumes(swarm, 'manager-1', 'shop_uploads'),
   restore: ({ survivors }) => shop.restoreInto(survivors, { volumes: { uploads: night.files('DATA/uploads') } }),`;
 
 /** The first wrapper falls back to another dump. The second one copies the properties of a part that it does not restore. */
@@ -41,7 +41,8 @@ const WRAP_PARTS = `
       ...night.files('DATA/fewer'),
       restoreInto: (target, session) => volumes.uploads.restoreInto(target, session),
     };
-    return shop.restoreInto(survivors, { volumes: { uploads }, databases: { db } });
+    await shop.restoreInto(survivors, { volumes: { uploads } });
+    return shop.restoreInto(survivors, { databases: { db } });
   },`;
 
 /** Fails with the restored uploads, and also without its settings. */
@@ -74,15 +75,15 @@ export default drill('surviving', {
   baseline: ({ seeded }) => seeded.contents(),
   backup: async () => ({}),
   drift: ({ write }) => write(1),
-  ${LOSE_VOLUME.replace('worker-1', 'manager-1')}
+  ${LOSE_VOLUME}
   verify: ({ restored, baseline }) => restored.checks(baseline),
 });
 `;
 
-const drillOf = (title: string, phases: string): string => `
+const drillOf = (title: string, dataOn: 'manager' | 'worker', phases: string): string => `
 import { disasters, drill, minutes, recoveries, stack, storedBackup } from 'swarm-drill';
 
-const shop = await stack({ shop: '../deploy/shop.yml' }, { dataOn: 'worker', images: '../images.tar' });
+const shop = await stack({ shop: '../deploy/shop.yml' }, { dataOn: '${dataOn}', images: '../images.tar' });
 const night = storedBackup({ restic: '../backup', env: '../ops/backup.env' });
 const stored = (dumps: string, uploads: string) => ({
   databases: { db: night.dump(dumps, { roles: 'DATA/roles/roles.sql' }) },
@@ -110,7 +111,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
   const undo = new AsyncDisposableStack();
   /** Files of the run with a name of production's files or customers. */
   let naming = 'not looked for';
-  let reports: Readonly<Record<'complete' | 'lacking' | 'volume' | 'wrapped' | 'surviving', Report>>;
+  let reports: Readonly<Record<'lacking' | 'volume' | 'wrapped' | 'surviving', Report>>;
 
   beforeAll(async () => {
     const shop = undo.use(await Shop.open());
@@ -147,15 +148,17 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
       'docker cp /srv/settings/. "$(docker ps -q -f name=shop_web)":/settings\n',
     );
     await shop.write('drills/surviving.drill.ts', SURVIVING.replaceAll('DATA', shop.data));
-    const write = async (name: string, phases: string): Promise<string> => {
-      await shop.write(`drills/${name}.drill.ts`, drillOf(name, phases).replaceAll('DATA', shop.data));
+    const write = async (name: string, dataOn: 'manager' | 'worker', phases: string): Promise<string> => {
+      await shop.write(
+        `drills/${name}.drill.ts`,
+        drillOf(name, dataOn, phases).replaceAll('DATA', shop.data),
+      );
       return join(shop.path, `drills/${name}.drill.ts`);
     };
     const files = {
-      complete: await write('complete', loseWorker('dumps', 'uploads')),
-      lacking: await write('lacking', loseWorker('lacking', 'fewer')),
-      volume: await write('volume', LOSE_VOLUME),
-      wrapped: await write('wrapped', WRAP_PARTS),
+      lacking: await write('lacking', 'worker', RESTORE_LESS),
+      volume: await write('volume', 'manager', LOSE_VOLUME),
+      wrapped: await write('wrapped', 'worker', WRAP_PARTS),
       surviving: join(shop.path, 'drills/surviving.drill.ts'),
     };
     reports = await runDrills(files, async (directory) => {
@@ -165,8 +168,8 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
   });
   afterAll(() => undo.disposeAsync());
 
-  test.for(['complete', 'wrapped'] as const)('%s: all is restored, and the RPA is its age', (drill) => {
-    const { verdict, reason, actual, checks } = reports[drill];
+  test('all is restored in two calls and through wrappers, and the RPA is its age', () => {
+    const { verdict, reason, actual, checks } = reports.wrapped;
     expect(verdict, reason).toBe('recovered');
     expect(actual.rpaSeconds).toBeGreaterThan(3600);
     expect(checks.map(({ name }) => name)).toEqual(
@@ -179,8 +182,8 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     );
   });
 
-  test.for(['complete', 'wrapped'] as const)('%s: the artifact has the warnings of the load', (drill) => {
-    const dump = reports[drill].artifacts.findLast(({ name }) => name.startsWith('db: '));
+  test('the artifact has the warnings of the load', () => {
+    const dump = reports.wrapped.artifacts.findLast(({ name }) => name.startsWith('db: '));
     expect(dump?.warnings).toContainEqual(expect.stringContaining('unrecognized configuration parameter'));
   });
 

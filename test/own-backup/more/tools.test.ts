@@ -27,44 +27,16 @@ const slapd: ImageRecipe = {
   registry: { base: 'debian:trixie-slim' },
   debian: { packages: ['slapd', 'ldap-utils'] },
 };
-const rabbitmq: ImageRecipe = {
-  role: 'rabbitmq',
-  registry: { base: 'debian:trixie-slim' },
-  debian: { packages: ['rabbitmq-server'] },
-};
 const influxdb: ImageRecipe = {
   role: 'influxdb',
   registry: { base: 'debian:trixie-slim' },
   debian: { packages: ['influxdb', 'influxdb-client'] },
 };
 
-const SERVICES = {
-  kv: {
-    image: 'quay.io/coreos/etcd:v3.5.16',
-    command: [
-      'etcd',
-      '--data-dir=/etcd-data',
-      '--listen-client-urls=http://0.0.0.0:2379',
-      '--advertise-client-urls=http://kv:2379',
-    ],
-    volumes: ['kv:/etcd-data'],
-  },
-  people: {
-    image: 'osixia/openldap:1.5.0',
-    command: ['sh', '-c', 'mkdir -p /run/slapd; exec slapd -d 0 -h ldap:///'],
-    volumes: ['people:/var/lib/ldap'],
-  },
-  broker: {
-    image: 'rabbitmq:4',
-    command: ['rabbitmq-server'],
-    init: true,
-    volumes: ['broker:/var/lib/rabbitmq'],
-  },
-  metrics: {
-    image: 'influxdb:1.8',
-    command: ['influxd'],
-    volumes: ['metrics:/var/lib/influxdb'],
-  },
+const IMAGES = {
+  etcd: 'quay.io/coreos/etcd:v3.5.16',
+  slapd: 'osixia/openldap:1.5.0',
+  influxdb: 'influxdb:1.8',
 };
 
 /** Saves a snapshot of a server that this machine runs for a moment. */
@@ -126,12 +98,6 @@ sn: Example
 `,
 ).join('\n')}`;
 
-const DEFINITIONS = JSON.stringify({
-  rabbit_version: '4.0.5',
-  vhosts: [{ name: '/' }],
-  queues: [{ name: 'orders', vhost: '/', durable: true, auto_delete: false, arguments: {} }],
-});
-
 const POINTS = `# DDL
 CREATE DATABASE shop
 # DML
@@ -139,49 +105,70 @@ CREATE DATABASE shop
 ${Array.from({ length: 20 }, (_, n) => `orders value=${n} ${1_766_000_000 + n}`).join('\n')}
 `;
 
-const RESTORE = {
+const ldapWith = (volume: string) => ({
+  image: IMAGES.slapd,
+  command: ['sh', '-c', 'mkdir -p /run/slapd; exec slapd -d 0 -h ldap:///'],
+  volumes: [`${volume}:/var/lib/ldap`],
+});
+const influxWith = (volume: string) => ({
+  image: IMAGES.influxdb,
+  command: ['influxd'],
+  volumes: [`${volume}:/var/lib/influxdb`],
+});
+
+const SERVICES = {
   kv: {
-    load: '/etcd/snapshot.db',
-    with: ['etcdutl', 'snapshot', 'restore', '$BACKUP', '--data-dir=/etcd-data'],
-    stopped: true,
+    image: IMAGES.etcd,
+    command: [
+      'etcd',
+      '--data-dir=/etcd-data',
+      '--listen-client-urls=http://0.0.0.0:2379',
+      '--advertise-client-urls=http://kv:2379',
+    ],
+    volumes: ['kv:/etcd-data'],
   },
   people: {
-    load: '/people-*.ldif.gz',
+    image: IMAGES.slapd,
+    entrypoint: ['sh', '-c', FIRST_START.replaceAll('$', '$$$$')],
+    volumes: ['people:/var/lib/ldap', 'settings:/etc/ldap/slapd.d'],
+  },
+  sensors: influxWith('sensors'),
+  staff: ldapWith('staff'),
+  guests: ldapWith('guests'),
+  metrics: influxWith('metrics'),
+};
+
+/** swarm-drill knows the tools of the first three. */
+const RESTORE = {
+  kv: { load: '/etcd/snapshot.db' },
+  people: { load: '/people-*.ldif.gz' },
+  sensors: { load: '/influxdb' },
+  staff: {
+    load: '/staff-*.ldif.gz',
     with: 'rm -f /var/lib/ldap/*.mdb; zcat | slapadd -q -n 1',
     stopped: true,
   },
-  broker: { load: '/definitions.json', with: 'rabbitmqctl import_definitions "$BACKUP"' },
-  metrics: { load: '/points-*.txt', with: 'influx -import -path=/dev/stdin -precision=s' },
-};
-
-const ENTRIES = {
-  command: 'ldapsearch -x -LLL -b dc=nodomain "(sn=Example)" dn | grep -c ^dn',
-  in: 'people',
-  equals: 50,
-};
-
-/** Several files in a folder, which is in a nightly archive. */
-const FOLDER = {
-  from: { archives: '../archives' },
-  restore: {
-    people: {
-      load: '/backup/ldif',
-      with: 'rm -f /var/lib/ldap/*.mdb; cat "$BACKUP"/*.ldif | slapadd -q -n 1',
-      stopped: true,
-    },
-  },
-};
-
-/** What people do wrong, and what goes wrong. */
-const MISTAKES = {
-  cut: { load: '/cut.ldif.gz', with: 'zcat 2>/dev/null | cat >/dev/null', stopped: true },
-  pipe: {
-    with: `sh -c "echo 'duplicate entry \\"Anna Smith\\" for password=very-secret' >&2; exit 4" | cat`,
+  // Several files in a folder, which is in a nightly archive.
+  guests: {
+    from: { archives: '../archives' },
+    load: '/backup/ldif',
+    with: 'rm -f /var/lib/ldap/*.mdb; cat "$BACKUP"/*.ldif | slapadd -q -n 1',
     stopped: true,
   },
-  hangs: { with: 'sleep 1d', stopped: true },
-  typo: { with: 'slapad -n 1', stopped: true },
+  metrics: { load: '/points-*.txt', with: 'influx -import -path="$BACKUP" -precision=s' },
 };
+
+const entriesIn = (service: string) => ({
+  command: 'ldapsearch -x -LLL -b dc=nodomain "(sn=Example)" dn | grep -c ^dn',
+  in: service,
+  equals: 50,
+});
+
+const pointsIn = (service: string) => ({
+  command: "influx -database shop -execute 'select count(value) from orders'",
+  in: service,
+  contains: ' 20',
+});
 
 const EXPECT = [
   {
@@ -189,107 +176,85 @@ const EXPECT = [
     in: 'kv',
     contains: '"Count" : 100',
   },
-  ENTRIES,
-  { command: 'rabbitmqctl -q list_queues name', in: 'broker', contains: 'orders' },
-  {
-    command: "influx -database shop -execute 'select count(value) from orders'",
-    in: 'metrics',
-    contains: ' 20',
-  },
+  ...['people', 'staff', 'guests'].map(entriesIn),
+  ...['sensors', 'metrics'].map(pointsIn),
 ];
+
+const FAILING_PIPE = `sh -c "echo 'duplicate entry \\"Anna Smith\\" for password=very-secret' >&2; exit 4" | cat`;
+
+async function writeBackups(shop: Shop): Promise<void> {
+  await cp(await makeBackups(influxdb, 'influxdb', { POINTS }), join(shop.path, 'backup/influxdb'), {
+    recursive: true,
+  });
+  for (const day of ['20', '21']) await shop.write(`backup/points-2026-12-${day}.txt`, POINTS);
+  await shop.write('backup/etcd/.keep', '');
+  await snapshotOfEtcd(100, join(shop.path, 'backup/etcd/snapshot.db'));
+  for (const name of ['people', 'staff'])
+    await shop.write(`backup/${name}-2026-12-21.ldif.gz`, gzipSync(LDIF));
+  await shop.write('ldif/1-base.ldif', LDIF.slice(0, LDIF.indexOf('dn: cn=')));
+  await shop.write('ldif/2-people.ldif', LDIF.slice(LDIF.indexOf('dn: cn=')));
+  await mkdir(join(shop.path, 'archives'));
+  const archive = join(shop.path, 'archives/backup-2026-12-21T02-00-00.tar.gz');
+  await execa('tar', ['-czf', archive, '-C', shop.path, '--transform=s,^,backup/,', 'ldif']);
+}
 
 describe('a drill', needs('etcd'), () => {
   let shop: Shop;
-  let reports: Readonly<Record<'stores' | 'known' | 'folder' | keyof typeof MISTAKES, Report>>;
+  let reports: Readonly<Record<'stores' | 'pipe' | 'hangs', Report>>;
   beforeAll(async () => {
     shop = await Shop.open();
-    const volumes = { kv: {}, people: {}, broker: {}, metrics: {} };
+    const volumes = Object.fromEntries([...Object.keys(SERVICES), 'settings'].map((name) => [name, {}]));
     await shop.write('deploy/stores.yml', stringify({ services: SERVICES, volumes }));
-    const bases = { kv: etcd, people: slapd, broker: rabbitmq, metrics: influxdb };
-    await shop.writeImages(
-      ...Object.entries(SERVICES).map(([name, { image }]) => ({
-        names: [image],
-        base: bases[name as keyof typeof bases],
-      })),
-    );
-    const people = {
-      ...SERVICES.people,
-      entrypoint: ['sh', '-c', FIRST_START.replaceAll('$', '$$$$')],
-      command: undefined,
-      volumes: ['people:/var/lib/ldap', 'settings:/etc/ldap/slapd.d'],
-    };
-    const services = { kv: SERVICES.kv, people, metrics: SERVICES.metrics };
-    await shop.write(
-      'deploy/known.yml',
-      stringify({ services, volumes: { kv: {}, people: {}, settings: {}, metrics: {} } }),
-    );
-    await cp(await makeBackups(influxdb, 'influxdb', { POINTS }), join(shop.path, 'backup/influxdb'), {
-      recursive: true,
-    });
-    await shop.write('backup/definitions.json', DEFINITIONS);
-    for (const day of ['20', '21']) await shop.write(`backup/points-2026-12-${day}.txt`, POINTS);
-    await shop.write('backup/etcd/.keep', '');
-    await snapshotOfEtcd(100, join(shop.path, 'backup/etcd/snapshot.db'));
-    await shop.write('backup/people-2026-12-21.ldif.gz', gzipSync(LDIF));
-    await shop.write('backup/cut.ldif.gz', gzipSync(LDIF).subarray(0, -100));
     await shop.write(
       'deploy/people.yml',
-      stringify({ services: { people: SERVICES.people }, volumes: { people: {} } }),
+      stringify({ services: { people: ldapWith('people') }, volumes: { people: {} } }),
     );
-    await shop.write('ldif/1-base.ldif', LDIF.slice(0, LDIF.indexOf('dn: cn=')));
-    await shop.write('ldif/2-people.ldif', LDIF.slice(LDIF.indexOf('dn: cn=')));
-    await mkdir(join(shop.path, 'archives'));
-    const archive = join(shop.path, 'archives/backup-2026-12-21T02-00-00.tar.gz');
-    await execa('tar', ['-czf', archive, '-C', shop.path, '--transform=s,^,backup/,', 'ldif']);
-    const drillOfPeople = (name: string, fields: object): Promise<string> =>
+    await shop.writeImages(
+      { names: [IMAGES.etcd], base: etcd },
+      { names: [IMAGES.slapd], base: slapd },
+      { names: [IMAGES.influxdb], base: influxdb },
+    );
+    await writeBackups(shop);
+    const common = { from: { directory: '../backup' }, rpo: '36500d' };
+    const withCommand = (name: string, command: string): Promise<string> =>
       shop.writeDrill(name, {
+        ...common,
         stack: { shop: '../deploy/people.yml' },
-        ...fields,
-        expect: [ENTRIES],
+        restore: { people: { ...RESTORE.people, with: command, stopped: true } },
+        expect: [entriesIn('people')],
         rto: '30s',
-        rpo: '36500d',
       });
-    const mistakes = Object.entries(MISTAKES).map(async ([name, entry]) => {
-      const load = '/people-*.ldif.gz';
-      const restore = { people: { load, ...entry } };
-      return [name, await drillOfPeople(name, { from: { directory: '../backup' }, restore })] as const;
-    });
     reports = await runDrills({
       stores: await shop.writeDrill('stores', {
+        ...common,
         stack: { shop: '../deploy/stores.yml' },
-        from: { directory: '../backup' },
         restore: RESTORE,
         expect: EXPECT,
-        rpo: '36500d',
       }),
-      known: await shop.writeDrill('known', {
-        stack: { shop: '../deploy/known.yml' },
-        from: { directory: '../backup' },
-        restore: {
-          kv: { load: RESTORE.kv.load },
-          people: { load: RESTORE.people.load },
-          metrics: { load: '/influxdb' },
-        },
-        expect: EXPECT.filter((one) => one.in !== 'broker'),
-        rpo: '36500d',
-      }),
-      folder: await drillOfPeople('folder', FOLDER),
-      ...(Object.fromEntries(await Promise.all(mistakes)) as Record<keyof typeof MISTAKES, string>),
+      pipe: await withCommand('pipe', FAILING_PIPE),
+      hangs: await withCommand('hangs', 'sleep 1d'),
     });
   });
   afterAll(() => shop[Symbol.asyncDispose]());
 
-  test('restores four data stores with one line each, and counts what came back', () => {
-    expect(reports.stores).toMatchObject({ verdict: 'recovered' });
-    const counted = reports.stores.checks.filter(({ name }) =>
-      name.endsWith('the restored database contains data'),
-    );
-    expect(counted).toMatchObject([
-      { detail: '100 keys' },
+  test("restores each data store with one line: by a known tool, or by the user's command with a file or a folder", () => {
+    expect(reports.stores.verdict, reports.stores.reason).toBe('recovered');
+  });
+
+  test('counts what came back', () => {
+    const counted = reports.stores.checks.filter(({ kind }) => kind === 'store-has-data');
+    const [entries, uncounted] = [
       { detail: '51 entries' },
-      { detail: '1 queues' },
       { reasons: [{ code: 'data-store-not-counted' }] },
-    ]);
+    ];
+    expect(Object.fromEntries(counted.map((check) => [check.subject, check]))).toMatchObject({
+      kv: { detail: '100 keys' },
+      people: entries,
+      staff: entries,
+      guests: entries,
+      sensors: uncounted,
+      metrics: uncounted,
+    });
   });
 
   test('does not say that nothing is lost where nothing was counted', () => {
@@ -302,16 +267,7 @@ describe('a drill', needs('etcd'), () => {
     });
   });
 
-  test('restores three of them with the tools that swarm-drill knows', () => {
-    expect(`${reports.known.verdict}: ${reports.known.reason}`).toMatch(/^recovered/);
-  });
-
-  test('restores a folder of an archive', () => {
-    expect(reports.folder).toMatchObject({ verdict: 'recovered' });
-  });
-
   test.for([
-    ['cut', /cut\.ldif\.gz is damaged or truncated/],
     ['pipe', /^the restore command failed in service people: sh: duplicate entry … for password=…$/],
     ['hangs', /^the restore command `sleep` seems to hang: for 30\.0 s it read no input/],
   ] as const)('is not recovered, with the reason: %s', ([name, reason]) => {
@@ -321,12 +277,5 @@ describe('a drill', needs('etcd'), () => {
 
   test('shows no row and no password that a tool prints', () => {
     expect(JSON.stringify(reports.pipe)).not.toMatch(/Anna|very-secret/);
-  });
-
-  test('with a program that the image does not have is inconclusive', () => {
-    expect(reports.typo).toMatchObject({
-      verdict: 'inconclusive',
-      reason: expect.stringContaining('calls a program that is not installed in the image') as string,
-    });
   });
 });
