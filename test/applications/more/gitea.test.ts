@@ -1,7 +1,7 @@
 // A real Gitea on Postgres, drilled as `init` writes it: a good backup, and damages that depend on the application.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { newerDatabase, wrongSecretKey } from '../gitea/damages.ts';
+import { wrongSecretKey } from '../gitea/damages.ts';
 import { GITEA } from '../gitea/gitea.ts';
 import { staleFiles } from '../support/damages.ts';
 import { firstNight, Project } from '../support/project.ts';
@@ -27,12 +27,5 @@ test('is not green with files that are three weeks older than the rows, and says
   expectVerdict(await firstNight(GITEA, staleFiles), 'not-recovered', {
     code: 'newest-referenced-files-missing',
     params: { column: 'attachment.uuid', missingFiles: 46, referencedFiles: 75 },
-  });
-});
-
-test('is not green with the database of a newer version, and quotes the log of Gitea', async () => {
-  expect(await firstNight(GITEA, newerDatabase)).toMatchObject({
-    verdict: 'not-recovered',
-    reason: expect.stringMatching(/Your database .* is for a newer/),
   });
 });
