@@ -16,18 +16,8 @@ const NOT_RECOVERED: Readonly<Record<string, object>> = {
   'default-argument': { line: 28 },
 };
 
-/** One case of each shape. thorough/init-sample.test.ts has the drill files of all. */
-const DRILLED = [
-  'swarm-steps',
-  'capitals',
-  'numbered',
-  'volumes-from',
-  'default-argument',
-  'mariadb-folder',
-  'tiers',
-  'all-binds',
-  'sqlite-dump',
-];
+/** A page, a script that asks, the files of a server, and a dump. thorough/init-sample.test.ts has the drill files of all. */
+const DRILLED = ['swarm-steps', 'numbered', 'mariadb-folder', 'sqlite-dump'];
 
 const chosen = process.env['ONLY']?.split(',') ?? DRILLED;
 const shop = await Shop.open();

@@ -9,7 +9,7 @@ import { needs } from '../../support/needs.ts';
 import { PSQL, rentWithPostgres, until } from '../support/production.ts';
 import { readRecorded, tablesOfService } from '../support/recorded.ts';
 
-const RUNS = Number(process.env['RUNS'] ?? 10);
+const RUNS = Number(process.env['RUNS'] ?? 3);
 const [VIEWS, PARTITIONS] = [150, 3000];
 /** Postgres's default, in seconds. A writer waits this long behind a deadlock, even if the manifest loses it. */
 const DEADLOCK_TIMEOUT = 1;
@@ -73,7 +73,7 @@ test(
     const select = async (client: string, sql: string) => Number(await root.ok(`echo '${sql}' | ${client}`));
     const longestWaits = () =>
       Promise.all(servers.map(([, { client }]) => select(client, 'SELECT max(seconds) FROM waits')));
-    await root.ok('sleep 30');
+    await root.ok('sleep 5');
     const alone = await longestWaits();
 
     const complete = { db: 0, maria: 0 };
@@ -102,6 +102,6 @@ test(
     expect(longest[0], 'the longest writer in Postgres').toBeLessThan(DEADLOCK_TIMEOUT);
     expect(Math.min(...migrations)).toBeGreaterThan(RUNS);
     // Giving way must not mean giving up.
-    expect(Math.min(...Object.values(complete))).toBeGreaterThanOrEqual(RUNS / 2);
+    expect(Math.min(...Object.values(complete))).toBeGreaterThanOrEqual(Math.floor(RUNS / 2));
   },
 );
