@@ -64,7 +64,6 @@ const ALONE = [
   'ipvs/*',
   'jobs/*',
   'manifest/more/busy',
-  'methods/swarm/raft-snapshot',
 ];
 
 const CHECK_REPORTS = ['total-loss', 'single-manager'].map((drill) => `node .ci/check-report.mjs ${drill}`);

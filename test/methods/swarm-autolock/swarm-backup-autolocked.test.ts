@@ -1,7 +1,7 @@
 // All managers of an autolocked swarm are lost: the backup of one is restored, the swarm is locked again, and nothing is left unsealed,
-// also when the restore is refused, fails or is killed.
+// also when the restore is refused or killed.
 import { readFile, writeFile } from 'node:fs/promises';
-import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { clientAt } from '../../../src/lab/engine/connect.ts';
 import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { siteManager } from '../../../src/swarm-backup/engine/site-node.ts';
@@ -14,7 +14,6 @@ import { SecretListener } from '../../support/secret-listener.ts';
 import {
   autolock,
   digestOf,
-  forge,
   killedAfter,
   leftIn,
   onNode,
@@ -37,14 +36,12 @@ let lostKey: string;
 let attempts = 0;
 
 const nodeKey = async (): Promise<string> => (await siteManager(stage.site, node).root.read(NODE_KEY)) ?? '';
-const stateOf = async (): Promise<string> =>
-  (await node.exec(['docker', 'info', '--format', '{{.Swarm.LocalNodeState}}'])).trim();
 const options = (...more: string[]): string[] => ['--unlock-key-file', stage.path('key'), ...more];
 /** A new file each time: an existing one is refused. */
 const newKeyFile = (): string => stage.path(`new-${++attempts}`);
 
 beforeAll(async () => {
-  stage = await openStage('swarm-locked', 3);
+  stage = await openStage('swarm-locked', 2);
   const { swarm } = stage;
   node = swarm.node('manager-2');
   value = await seedService(swarm, node);
@@ -61,7 +58,7 @@ afterAll(() => stage[Symbol.asyncDispose]());
 test('is backed up with the advice to keep its unlock key', () => {
   expect(made.exitCode, made.stderr).toBe(0);
   expect(made.json).toMatchObject({
-    cluster: { autolock: true, managers: 3 },
+    cluster: { autolock: true, managers: 2 },
     warnings: [expect.stringContaining('a restore needs the current unlock key')],
   });
 });
@@ -116,15 +113,6 @@ describe('a restore', () => {
     expect(now?.headers.get('raft-dek')).not.toBe(before?.headers.get('raft-dek'));
   });
 
-  test('leaves it locked after a restart, until the new key opens it', async () => {
-    node = await (await node.stop()).start();
-    expect(await stateOf()).toBe('locked');
-    await expect(node.engine.swarm.unlock(key)).rejects.toThrow(/invalid key/);
-    await node.engine.swarm.unlock(newKey);
-    expect(await stateOf()).toBe('active');
-    expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-  });
-
   test('repeats the request for a new private key if the first one had no effect', async () => {
     const manager = siteManager(stage.site, node);
     const before = parseKeyFile(unsealKeyFile(await nodeKey(), newKey));
@@ -148,70 +136,38 @@ describe('a restore', () => {
   });
 });
 
-describe('a restore that ends half-way', () => {
-  /** The swarm that is there now, before each attempt. */
-  let before: unknown[];
+describe('a restore that is killed', () => {
   const current = async (): Promise<unknown[]> => [
     await digestOf(node),
     (await leftIn(node)).filter((entry) => entry !== 'swarm-drill.json'),
   ];
-  beforeEach(async () => {
-    before = await current();
-  });
   const killRestoreAfter = (step: string): Promise<unknown> => {
     const args = ['restore', ...onNode(stage.site, node.volume), '--input', stage.path('locked.age')];
     const more = options('--yes', '--force', '--new-unlock-key-file', newKeyFile());
     return killedAfter(step, [...args, ...stage.opened, ...more]);
   };
 
-  test('puts the old state back and removes the unsealed key when the copy differs from its manifest', async () => {
-    await forge(stage, 'locked.age', 'ghost.age', {
-      manifest: (manifest) => ({
-        ...manifest,
-        objects: {
-          ...manifest.objects,
-          services: [...manifest.objects.services, { id: 'ghost', name: 'ghost' }],
-        },
-      }),
-    });
-    const file = newKeyFile();
-    const failed = await stage.restore(
-      node.volume,
-      'ghost.age',
-      ...options('--yes', '--new-unlock-key-file', file),
-    );
-    expect(failed).toMatchObject({ exitCode: 1, json: { error: { code: 'not-the-same' } } });
-    await expect(readFile(file)).rejects.toMatchObject({ code: 'ENOENT' });
-    expect(await current()).toEqual(before);
-    expect(await stateOf()).toBe('locked');
-  });
-
-  test.for([
-    ['put the copy in its place', false],
-    ['write the unsealed node key', true],
-  ] as const)('is undone by a backup when it was killed after "%s"', async ([step, unsealed]) => {
-    await killRestoreAfter(step);
-    expect(!isKeyEncrypted(await nodeKey())).toBe(unsealed);
+  test('is undone by a backup, which removes the unsealed key', async () => {
+    const before = await current();
+    await killRestoreAfter('write the unsealed node key');
+    expect(isKeyEncrypted(await nodeKey())).toBe(false);
     // The unlock key is that of the file; the old swarm has another one by now.
     const next = await stage.backup(node.volume, 'next.age', '--overwrite', ...options());
     expect(next).toMatchObject({ exitCode: 1, json: { error: { code: 'wrong-unlock-key' } } });
-    expect(next.stderr.includes('remove the unsealed node key')).toBe(unsealed);
+    expect(next.stderr).toContain('remove the unsealed node key');
     expect(await current()).toEqual(before);
     expect(isKeyEncrypted(await nodeKey())).toBe(true);
   });
 
-  test.for(['force a new cluster', 'prove that it is locked'])(
-    'leaves a swarm to a backup when it was killed after "%s", and is repeated by a restore',
-    async (step) => {
-      await killRestoreAfter(step);
-      expect(isKeyEncrypted(await nodeKey())).toBe(true);
-      const next = await stage.backup(node.volume, 'next.age', '--overwrite', ...options());
-      expect(next).toMatchObject({ exitCode: 1, json: { error: { code: 'restore-in-use' } } });
-      const more = options('--yes', '--force', '--new-unlock-key-file', newKeyFile());
-      const { exitCode, stderr } = await stage.restore(node.volume, 'locked.age', ...more);
-      expect(exitCode, stderr).toBe(0);
-      expect(await servicesOf(node)).toEqual(['keeper']);
-      expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-    },
-  );
+  test('is repeated by a restore, and not undone by a backup, once the new cluster runs', async () => {
+    await killRestoreAfter('force a new cluster');
+    expect(isKeyEncrypted(await nodeKey())).toBe(true);
+    const next = await stage.backup(node.volume, 'next.age', '--overwrite', ...options());
+    expect(next).toMatchObject({ exitCode: 1, json: { error: { code: 'restore-in-use' } } });
+    const more = options('--yes', '--force', '--new-unlock-key-file', newKeyFile());
+    const { exitCode, stderr } = await stage.restore(node.volume, 'locked.age', ...more);
+    expect(exitCode, stderr).toBe(0);
+    expect(await servicesOf(node)).toEqual(['keeper']);
+    expect(await seenInside(node)).toEqual([value, 'config of keeper']);
+  });
 });

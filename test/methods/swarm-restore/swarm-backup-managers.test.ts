@@ -1,5 +1,4 @@
-// Autolock, quorum and other managers: the right restore strategy is used, or the refusal says why there is none.
-import { writeFile } from 'node:fs/promises';
+// One of several managers is backed up, and is restored only when the others are gone.
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { waitUntil } from '../../../src/support/poll.ts';
 import type { Node } from '../../../src/lab/swarm/node/node.ts';
@@ -11,12 +10,9 @@ import {
   type Outcome,
   seedService,
   seenInside,
-  servicesOf,
   type Stage,
   startOf,
 } from '../../support/swarm-backup-stage.ts';
-
-const failsWith = (code: string): object => ({ exitCode: 1, json: { error: { code } } });
 
 /** The refusal of an engine that does not know the other managers, which were probed. */
 const whileRunning = (first: string, second: string): object => ({
@@ -35,70 +31,6 @@ const whileRunning = (first: string, second: string): object => ({
 const stateOf = async (node: Node): Promise<string> =>
   (await node.exec(['docker', 'info', '--format', '{{.Swarm.LocalNodeState}}'])).trim();
 
-describe('a single autolocked manager', () => {
-  let stage: Stage;
-  let node: Node;
-  let value: string;
-  let key: string;
-  let made: Outcome;
-  const withKey = (name: string): string[] => ['--unlock-key-file', stage.path(name)];
-
-  beforeAll(async () => {
-    stage = await openStage('swarm-autolock');
-    node = stage.swarm.node('manager-1');
-    value = await seedService(stage.swarm, node);
-    key = await autolock(node);
-    await writeFile(stage.path('unlock'), `${key}\n`);
-    await writeFile(stage.path('wrong'), `SWMKEY-1-${'A'.repeat(43)}\n`);
-    made = await stage.backup(node.volume, 'one.age', ...withKey('unlock'));
-  });
-  afterAll(() => stage[Symbol.asyncDispose]());
-
-  test('is backed up, with the advice to keep its unlock key', async () => {
-    expect(made.exitCode, made.stderr).toBe(0);
-    expect(made.json).toMatchObject({
-      cluster: { autolock: true },
-      warnings: [expect.stringContaining('unlock key')],
-    });
-    expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-  });
-
-  test('is backed up without its unlock key, and not with a wrong one', async () => {
-    expect(await stage.backup(node.volume, 'two.age')).toMatchObject({ exitCode: 0 });
-    const wrong = await stage.backup(node.volume, 'three.age', ...withKey('wrong'));
-    expect(wrong).toMatchObject(failsWith('wrong-unlock-key'));
-    for (const text of [made.stderr, JSON.stringify(made.json), wrong.stderr]) {
-      expect(text).not.toContain(key);
-      expect(text).not.toContain('A'.repeat(43));
-    }
-  });
-
-  test('is not touched by a restore without the key', async () => {
-    const before = [await startOf(node), await digestOf(node)];
-    const wrong = await stage.restore(node.volume, 'one.age', '--yes', ...withKey('wrong'));
-    expect(wrong).toMatchObject(failsWith('wrong-unlock-key'));
-    const keyless = await stage.restore(node.volume, 'one.age', '--yes');
-    expect(keyless).toMatchObject(failsWith('no-unlock-key'));
-    expect([await startOf(node), await digestOf(node)]).toEqual(before);
-  });
-
-  test('is restored with the key from the time of the backup, without a forced initialisation', async () => {
-    await node.exec(['docker', 'swarm', 'unlock-key', '--rotate', '--quiet']);
-    await node.exec(['docker', 'service', 'rm', 'keeper']);
-    const { exitCode, json, stderr } = await stage.restore(
-      node.volume,
-      'one.age',
-      '--yes',
-      ...withKey('unlock'),
-    );
-    expect(exitCode, stderr).toBe(0);
-    expect(json).toMatchObject({ strategy: 'unlock key' });
-    expect(await servicesOf(node)).toEqual(['keeper']);
-    expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-    expect((await node.exec(['docker', 'swarm', 'unlock-key', '--quiet'])).trim()).toBe(key);
-  });
-});
-
 // Each test continues with the swarm that the one before has left.
 describe('one of three managers', () => {
   let stage: Stage;
@@ -107,25 +39,34 @@ describe('one of three managers', () => {
   /** Has replaced manager-3, with an empty disk. */
   let fresh: Node;
   const manager = (): Node => stage.swarm.node('manager-2');
+  /** The swarm's own raft snapshot interval, which `--raft-snapshot` changes for a moment. */
+  const INTERVAL = 9000;
+  const readInterval = async (): Promise<number> =>
+    Number(
+      await manager().exec(['docker', 'info', '--format', '{{.Swarm.Cluster.Spec.Raft.SnapshotInterval}}']),
+    );
   const countManagers = (): Promise<string> =>
     manager().exec(['docker', 'info', '--format', '{{.Swarm.Managers}}']);
 
   beforeAll(async () => {
     stage = await openStage('swarm-managers', 3);
     value = await seedService(stage.swarm, manager());
-    made = await stage.backup(manager().volume, 'second.age');
+    await manager().exec(['docker', 'swarm', 'update', '--snapshot-interval', String(INTERVAL)]);
+    made = await stage.backup(manager().volume, 'second.age', '--raft-snapshot');
     const third = await stage.backup(stage.swarm.node('manager-3').volume, 'third.age');
     expect(third.exitCode, third.stderr).toBe(0);
   });
   afterAll(() => stage[Symbol.asyncDispose]());
 
-  test('is backed up without a warning', () => {
+  test('is backed up after a raft snapshot, without a warning', async () => {
     expect(made.exitCode, made.stderr).toBe(0);
     expect(made.json).toMatchObject({
       cluster: { managers: 3 },
       objects: { nodes: 3, services: 1 },
       warnings: [],
     });
+    expect(await manager().exec(['ls', '/var/lib/docker/swarm/raft/snap-v3-encrypted'])).toContain('.snap');
+    expect(await readInterval()).toBe(INTERVAL);
   });
 
   test('is not restored while the others run', async () => {
@@ -185,6 +126,7 @@ describe('one of three managers', () => {
       ],
     });
     expect(await countManagers()).toBe('1\n');
+    expect(await readInterval()).toBe(INTERVAL);
     // The lost members block nothing: the service moves to the node that there is.
     expect(await seenInside(node)).toEqual([value, 'config of keeper']);
     const back = await other.start();

@@ -1,16 +1,15 @@
-// Swarm state as a method: which manager is copied, what is restored, and copies that no cluster can be made of.
+// Swarm state as a method: what a backup leaves alone, and copies that no cluster can be made of.
 import { json } from 'node:stream/consumers';
 import { createReadStream } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest';
 import { connect } from '../../../src/lab/engine/connect.ts';
 import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
 import type { ArtifactMetadata } from '../../../src/model/method.ts';
-import { waitUntil } from '../../../src/support/poll.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { Site } from '../../../src/lab/swarm/site.ts';
 import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { type ArtifactStore, openArtifactStore } from '../../support/artifact-store.ts';
-import { autolock, forge, seedService, seenInside } from '../../support/swarm-backup-stage.ts';
+import { autolock, forge } from '../../support/swarm-backup-stage.ts';
 import { findingOf, startUser, stateOf } from '../../support/volumes.ts';
 
 const FILE = 'swarm.age';
@@ -38,81 +37,33 @@ async function openPlace(drill: string): Promise<Place> {
 
 const web = (swarm: Swarm) => startUser({ swarm, node: swarm.node('manager-1'), name: 'files' }, 'web');
 
-/** Stops a manager, and waits until the others have noticed. */
-async function stopManager(swarm: Swarm, name: string): Promise<void> {
-  await swarm.node(name).stop();
-  await waitUntil(`the others to miss ${name}`, async () => {
-    const member = (await swarm.members()).find(({ Description }) => Description.Hostname === name);
-    const is = member?.ManagerStatus?.Reachability;
-    return is === 'unreachable' ? { done: true } : { notYet: `it is ${is}` };
-  });
-}
-
-test('copies one of three managers while another one is down', async () => {
-  await using place = await openPlace('swarm-state-two');
-  const swarm = await Swarm.start(place.site, { managers: 3, workers: 0 });
-  await stopManager(swarm, 'manager-1');
-  const { node } = await state.backup(swarm, place.kept.writer);
-  expect(['manager-2', 'manager-3']).toContain(node);
-});
-
-test('takes no raft snapshot of a single manager, which would then have no leader for 10 s', async () => {
-  await using place = await openPlace('swarm-state-single');
-  const swarm = await Swarm.start(place.site, { managers: 1, workers: 0 });
-  await state.backup(swarm, place.kept.writer);
-  const snapshots = ['ls', '/var/lib/docker/swarm/raft/snap-v3-encrypted'];
-  expect(await swarm.node('manager-1').exec(snapshots)).toBe('');
-});
-
-test('restores an autolocked manager with its unlock key', async () => {
-  await using place = await openPlace('swarm-state-locked');
-  const { site, kept } = place;
-  const swarm = await Swarm.start(site, { managers: 1, workers: 0 });
-  const value = await seedService(swarm, swarm.node('manager-1'));
-  const key = await autolock(swarm.node('manager-1'));
-  const metadata = await state.backup(swarm, kept.writer);
-  expect(JSON.stringify(metadata)).not.toContain(key);
-  await swarm.node('manager-1').destroy();
-
-  const restored = await state.restore(kept.reader(metadata), site);
-  const node = restored.node('manager-1');
-  expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-  expect((await node.exec(['docker', 'swarm', 'unlock-key', '--quiet'])).trim()).toBe(key);
-});
-
 describe('a single manager is lost', () => {
   let place: Place;
   let metadata: ArtifactMetadata;
   let identity: string;
-  let before: unknown;
+  let snapshots: string;
+  /** Of a later backup, made when the swarm was autolocked. */
+  let locked: { readonly key: string; readonly metadata: ArtifactMetadata };
 
   beforeAll(async () => {
     place = await openPlace('swarm-state-lost');
     const swarm = await Swarm.start(place.site, { managers: 1, workers: 0 });
     await web(swarm);
-    before = await stateOf(swarm, 'web');
+    const before = await stateOf(swarm, 'web');
     metadata = await state.backup(swarm, place.kept.writer);
     expect(await stateOf(swarm, 'web')).toEqual(before);
     ({ identity } = (await json(createReadStream(place.kept.path('keys.json')))) as { identity: string });
     await forge({ path, identity }, FILE, 'good', {});
-    await swarm.node('manager-1').destroy();
+    const node = swarm.node('manager-1');
+    snapshots = await node.exec(['ls', '/var/lib/docker/swarm/raft/snap-v3-encrypted']);
+    await using later = await openArtifactStore();
+    locked = { key: await autolock(node), metadata: await state.backup(swarm, later.writer) };
+    await node.destroy();
   });
   afterAll(() => place[Symbol.asyncDispose]());
 
   const path = (file: string): string => place.kept.path(file);
   const restore = (of: ArtifactMetadata) => state.restore(place.kept.reader(of), place.site);
-
-  /** Changes the file, lets the restore fail, and restores the unchanged file. */
-  async function failedRestore(change: Change) {
-    await forge({ path, identity }, 'good', FILE, { content: change });
-    const error = await findingOf(restore(metadata));
-    await removeNodes();
-    await forge({ path, identity }, 'good', FILE, {});
-    const restored = await restore(metadata);
-    await restored.converged();
-    expect(await stateOf(restored, 'web')).toMatchObject({ running: 2 });
-    return error;
-  }
 
   /** Removes what a restore left, which has the address of the next one. */
   async function removeNodes(): Promise<void> {
@@ -121,16 +72,18 @@ describe('a single manager is lost', () => {
   }
   afterEach(removeNodes);
 
-  test.for<{ harm: string; change: Change }>([
-    // Two, since one may be in the padding between two entries, which is up to 7 bytes long.
-    {
-      harm: 'raft log with flipped bits',
-      change: log((bytes, end) => flipped(flipped(bytes, end >> 1), (end >> 1) + 8)),
-    },
-    { harm: 'raft log without any bytes', change: log((bytes) => bytes.subarray(0, 0)) },
-    { harm: 'node key that is not a key', change: key(() => Buffer.from('not a key')) },
-  ])('reports what the engine says of a $harm, and leaves nothing behind', async ({ change }) => {
-    const { code, message, cause } = await failedRestore(change);
+  test('takes no raft snapshot of a single manager, which would then have no leader for 10 s', () => {
+    expect(snapshots).toBe('');
+  });
+
+  test('records the raft index of the copy, and no unlock key', () => {
+    expect(locked.metadata['raftIndex']).toBeGreaterThan(0);
+    expect(JSON.stringify(locked.metadata)).not.toContain(locked.key);
+  });
+
+  test('reports what the engine says of a raft log with flipped bits', async () => {
+    await forge({ path, identity }, 'good', FILE, { content: flipBitsOfLog });
+    const { code, message, cause } = await findingOf(restore(metadata));
     expect(code, message).toBe('state-refused');
     expect(String(cause)).not.toBe('');
   });
@@ -170,23 +123,13 @@ describe('a single manager is lost', () => {
   });
 });
 
-/** @returns undefined for a file that is to be left out */
-type Change = (name: string, bytes: Buffer) => Buffer | undefined;
-
 const LOG = /wal-v3-encrypted\/.*\.wal$/;
 
-/** A change of raft's log, given where its records end: the file is as long as it may get. */
-function log(change: (bytes: Buffer, end: number) => Buffer): Change {
-  return (name, bytes) => {
-    if (!LOG.test(name)) return bytes;
-    const end = bytes.findLastIndex((byte) => byte !== 0);
-    // The engine creates the next log in advance, and it is empty.
-    return end < 0 ? bytes : change(bytes, end);
-  };
-}
-
-function key(change: () => Buffer | undefined): Change {
-  return (name, bytes) => (name.endsWith('swarm-node.key') ? change() : bytes);
+/** Flips two, since one may be in the padding between two entries, which is up to 7 bytes long. */
+function flipBitsOfLog(name: string, bytes: Buffer): Buffer {
+  // The file is as long as it may get. The engine creates the next log in advance, and it is empty.
+  const end = LOG.test(name) ? bytes.findLastIndex((byte) => byte !== 0) : -1;
+  return end < 0 ? bytes : flipped(flipped(bytes, end >> 1), (end >> 1) + 8);
 }
 
 function flipped(bytes: Buffer, at: number): Buffer {

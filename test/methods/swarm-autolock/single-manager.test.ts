@@ -1,18 +1,25 @@
-// Looks for the passphrase of a file and the unlock key of a swarm wherever others could read them, while both commands run and
-// after them.
+// A single autolocked manager is restored with its unlock key, also after its certificate has expired. Neither that key nor the passphrase
+// of the file is ever where others could read it.
 import { randomBytes } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { clientAt } from '../../../src/lab/engine/connect.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
+import { NODE_CERTIFICATE } from '../../../src/swarm-backup/file/node-key.ts';
+import { expiredCertificateOf, useOwnRoot } from '../../support/expired-certificate.ts';
 import { SecretListener } from '../../support/secret-listener.ts';
 import {
   autolock,
+  forge,
   killedAfter,
   onNode,
   openStage,
   type Outcome,
   outcomeOf,
   program,
+  seedService,
+  seenInside,
+  servicesOf,
   type Stage,
 } from '../../support/swarm-backup-stage.ts';
 
@@ -21,19 +28,28 @@ const otherPhrase = randomBytes(18).toString('hex');
 const otherKey = `SWMKEY-1-${randomBytes(32).toString('base64').replace(/=$/, '')}`;
 
 let stage: Stage;
-let node: string;
+let node: Node;
+let value: string;
 let key: string;
 beforeAll(async () => {
-  stage = await openStage('swarm-secrets');
-  node = stage.swarm.node('manager-1').volume;
-  key = await autolock(stage.swarm.node('manager-1'));
+  stage = await openStage('swarm-autolock');
+  node = stage.swarm.node('manager-1');
+  value = await seedService(stage.swarm, node);
+  await useOwnRoot(node, node);
+  key = await autolock(node);
   for (const [name, text] of Object.entries({ phrase, otherPhrase, key, otherKey }))
     await writeFile(stage.path(name), `${text}\n`);
+  // A backup does not need the unlock key.
+  expect(await stage.backup(node.volume, 'fresh.age')).toMatchObject({ exitCode: 0 });
+  const expired = await expiredCertificateOf(node, node);
+  await forge(stage, 'fresh.age', 'expired.age', {
+    content: (path, bytes) => (path === NODE_CERTIFICATE ? Buffer.from(expired) : bytes),
+  });
 });
 afterAll(() => stage[Symbol.asyncDispose]());
 
 const args = (command: 'backup' | 'restore', phraseFile: string, keyFile: string): string[] => [
-  ...[command, ...onNode(stage.site, node), '--passphrase-file', stage.path(phraseFile)],
+  ...[command, ...onNode(stage.site, node.volume), '--passphrase-file', stage.path(phraseFile)],
   ...[
     '--unlock-key-file',
     stage.path(keyFile),
@@ -45,11 +61,11 @@ const args = (command: 'backup' | 'restore', phraseFile: string, keyFile: string
 const call = (...of: Parameters<typeof args>): Promise<Outcome> => outcomeOf(program(args(...of)));
 /** A backup has none: there is nothing to undo. */
 const readLog = (): Promise<string> =>
-  stage.swarm
-    .node('manager-1')
-    .exec(['sh', '-c', 'if [ -e "$0" ]; then cat "$0"; fi', '/var/lib/docker/swarm-drill.json']);
+  node.exec(['sh', '-c', 'if [ -e "$0" ]; then cat "$0"; fi', '/var/lib/docker/swarm-drill.json']);
+const readUnlockKey = async (): Promise<string> =>
+  (await node.exec(['docker', 'swarm', 'unlock-key', '--quiet'])).trim();
 
-test('shows neither in arguments, environments, intent logs or output, whether right or wrong', async () => {
+test('is restored with its unlock key, and shows no right or wrong key in arguments, environments, intent logs or output', async () => {
   const ears = SecretListener.open([clientAt(inject('lab').host)]);
   const logs: string[] = [];
   const outcomes: Outcome[] = [];
@@ -57,6 +73,7 @@ test('shows neither in arguments, environments, intent logs or output, whether r
     await using _listening = ears;
     outcomes.push(await call('backup', 'phrase', 'otherKey'), await call('backup', 'phrase', 'key'));
     logs.push(await readLog());
+    await node.exec(['docker', 'service', 'rm', 'keeper']);
     outcomes.push(await call('restore', 'otherPhrase', 'key'), await call('restore', 'phrase', 'otherKey'));
     await killedAfter('unpack the copy', args('restore', 'phrase', 'key'));
     logs.push(await readLog());
@@ -66,6 +83,10 @@ test('shows neither in arguments, environments, intent logs or output, whether r
   const codes = outcomes.map(({ json }) => (json['error'] as { code: string } | undefined)?.code);
   expect(codes).toEqual(['wrong-unlock-key', undefined, 'wrong-key', 'wrong-unlock-key', undefined]);
   expect(logs[1]).toContain('"what":"restore"');
+  expect(outcomes.at(-1)).toMatchObject({ exitCode: 0, json: { strategy: 'unlock key' } });
+  expect(await servicesOf(node)).toEqual(['keeper']);
+  expect(await seenInside(node)).toEqual([value, 'config of keeper']);
+  expect(await readUnlockKey()).toBe(key);
 
   const places = {
     arguments: ears.arguments,
@@ -83,4 +104,16 @@ test('shows neither in arguments, environments, intent logs or output, whether r
   expect(seen).toEqual([]);
   // The ears work: what was not secret was heard.
   expect(places.arguments).toContain(`--passphrase-file ${stage.path('phrase')}`);
+});
+
+test('is restored after its certificate has expired, and locked with a new key', async () => {
+  const { exitCode, json, stderr } = await stage.restore(
+    node.volume,
+    'expired.age',
+    ...['--yes', '--unlock-key-file', stage.path('key'), '--new-unlock-key-file', stage.path('new-key')],
+  );
+  expect(exitCode, stderr).toBe(0);
+  expect(json).toMatchObject({ strategy: 'unsealed key', hasNewUnlockKey: true });
+  expect(await seenInside(node)).toEqual([value, 'config of keeper']);
+  expect(await readUnlockKey()).toBe((await readFile(stage.path('new-key'), 'utf8')).trim());
 });
