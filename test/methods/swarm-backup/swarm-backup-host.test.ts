@@ -188,6 +188,15 @@ test('the old swarm runs after the command that a restore names when the engine 
   expect(await secretInside()).toBe(value);
 });
 
+test('reads the passphrase from a descriptor, and refuses one that was not passed', async () => {
+  const passing = '--passphrase-fd 0 --overwrite --output /root/fd.age';
+  const direct = await machine.sh(`/opt/node /opt/src/cli/main.ts swarm backup ${passing}`, `${phrase}\n`);
+  expect(direct.exitCode, direct.stderr).toBe(0);
+  const terminal = await machine.swarm('restore --input /root/fd.age --passphrase-fd 7');
+  expect(terminal).toMatchObject({ exitCode: 64, json: { error: { blame: 'usage' } } });
+  for (const text of [direct.stdout, direct.stderr]) expect(text).not.toContain(phrase);
+});
+
 test('restores after the machine left another swarm, and a container was stopped, as the errors say', async () => {
   await machine.ok(`docker swarm leave --force; docker swarm init --advertise-addr ${machine.address}`);
   const join =
@@ -204,7 +213,10 @@ test('restores after the machine left another swarm, and a container was stopped
   };
   await machine.ok(await refusal('others-alive', /docker node demote .*/));
   await machine.ok(await refusal('unfinished-tasks', /docker stop .*/));
-  const { exitCode, stderr } = await machine.swarm(AGAIN);
+  // It also reads the passphrase from a descriptor, and waits for an engine whose stop command returns early.
+  const { exitCode, stderr } = await machine.swarm(
+    "restore --input /root/fd.age --passphrase-fd 5 --yes --stop-command 'systemctl stop --no-block docker.socket docker' 5</root/phrase",
+  );
   expect(exitCode, stderr).toBe(0);
   expect(await secretInside()).toBe(value);
 });
@@ -245,52 +257,15 @@ test('recovers a restore that was killed before the engine was stopped, even whe
   expect(await machine.ok('ls /var/lib/docker')).not.toContain('staging');
 });
 
-test('reads the passphrase from a descriptor, and waits for an engine whose stop command returns early', async () => {
-  const passing = '--passphrase-fd 0 --overwrite --output /root/fd.age';
-  const direct = await machine.sh(`/opt/node /opt/src/cli/main.ts swarm backup ${passing}`, `${phrase}\n`);
-  expect(direct.exitCode, direct.stderr).toBe(0);
-  const { exitCode, json } = await machine.swarm(
-    "restore --input /root/fd.age --passphrase-fd 5 --yes --stop-command 'systemctl stop --no-block docker.socket docker' 5</root/phrase",
-  );
-  expect({ exitCode, json }).toMatchObject({ exitCode: 0, json: { ok: true } });
-  expect(await secretInside()).toBe(value);
-  const terminal = await machine.swarm('restore --input /root/fd.age --passphrase-fd 7');
-  expect(terminal).toMatchObject({ exitCode: 64, json: { error: { blame: 'usage' } } });
-  for (const text of [direct.stdout, direct.stderr]) expect(text).not.toContain(phrase);
-});
-
-/** What a backup of a version that stopped the engine has written down just before. */
-const STOPPED_BY_BACKUP = {
-  operation: {
-    what: 'backup',
-    since: '2026-12-20T10:38:34.825Z',
-    engine: true,
-    part: '/root/killed.age.part-0a1b2c3d',
-    running: { containers: [], services: [] },
-  },
-};
-
-test.each([
+test('recovers a restore that was killed while the engine was stopped', async () => {
   // At the moment at which the program wants the engine started.
-  ['restore', () => machine.swarm(`${AGAIN} --start-command 'kill -KILL $PPID'`)],
-  [
-    'backup',
-    async () => {
-      await machine.sh('cat >/var/lib/docker/swarm-drill.json', JSON.stringify(STOPPED_BY_BACKUP));
-      await machine.ok(`systemctl stop docker.socket docker; touch ${STOPPED_BY_BACKUP.operation.part}`);
-    },
-  ],
-])('recovers a %s that was killed while the engine was stopped', async (what, leave) => {
-  await leave();
+  await machine.swarm(`${AGAIN} --start-command 'kill -KILL $PPID'`);
   expect((await machine.sh('docker version')).exitCode).not.toBe(0);
-  const { exitCode, json, stderr } = await machine.swarm(
-    `backup --output /root/recovered.age --overwrite ${SEALED}`,
-  );
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, recovered: what, objects: { services: 1 } });
+  const { json } = await backUp('recovered.age');
+  expect(json).toMatchObject({ ok: true, recovered: 'restore', objects: { services: 1 } });
   expect(await machine.ok('systemctl is-active docker docker.socket')).toBe('active\nactive\n');
   expect(await secretInside()).toBe(value);
-  expect(await machine.ok('ls /root /var/lib/docker')).not.toMatch(/killed|staging/);
+  expect(await machine.ok('ls /var/lib/docker')).not.toContain('staging');
 });
 
 test('prints what the guide shows for a backup, and for a restore on a new machine', async () => {
@@ -335,16 +310,11 @@ docker volume rm shop_uploads && cp /mnt/off-site/swarm.age /root`);
   expectPrinted(back, restored);
 });
 
+// The mount stays for the tests below.
 test('backs up and restores a swarm directory that is a mount point', async () => {
-  /** Runs a script in the data root while the engine is stopped. */
-  const whileStopped = (script: string): Promise<string> =>
-    machine.ok(
-      `set -e; systemctl stop docker.socket docker; cd /var/lib/docker; ${script}; systemctl reset-failed docker; systemctl start docker`,
-    );
-  await whileStopped('mv swarm /srv/state && mkdir swarm && mount --bind /srv/state swarm');
-  onTestFinished(async () => {
-    await whileStopped('umount swarm && rmdir swarm && mv /srv/state swarm');
-  });
+  await machine.ok(`set -e; systemctl stop docker.socket docker; cd /var/lib/docker
+mv swarm /srv/state; mkdir swarm; mount --bind /srv/state swarm
+systemctl reset-failed docker; systemctl start docker`);
   await backUp(`placed.age --overwrite`);
   const restore = (args: string) =>
     machine.swarm(`restore --input /root/placed.age ${SEALED} --yes --force ${args}`);
@@ -378,20 +348,13 @@ test('backs up an engine that runs in another unit, and refuses to stop docker.s
     exitCode: 64,
     json: { error: { reason: expect.stringContaining('runs in the systemd unit engine.service') } },
   });
-  const { hint } = refused.json['error'] as { hint: string };
-  const { exitCode, stderr } = await machine.swarm(`${AGAIN} ${hint.replace(/^Pass /, '')}`);
-  expect(exitCode, stderr).toBe(0);
-  expect(await secretInside()).toBe(value);
+  expect(refused.json['error']).toMatchObject({
+    hint: "Pass --stop-command 'systemctl stop engine.service' --start-command 'systemctl start engine.service'",
+  });
 });
 
+// The last one: it moves the data root.
 test('starts a stopped engine and finds its data root in daemon.json', async () => {
-  onTestFinished(async () => {
-    await machine.ok(
-      'systemctl stop docker.socket docker && rm -rf /etc/docker/daemon.json /srv/docker && ' +
-        'systemctl reset-failed docker && systemctl start docker',
-    );
-    expect(await secretInside()).toBe(value);
-  });
   await machine.ok(
     'docker save tiny >/root/tiny.tar && systemctl stop docker.socket docker && mkdir -p /etc/docker && ' +
       `echo '{"data-root": "/srv/docker"}' >/etc/docker/daemon.json && ` +

@@ -240,14 +240,6 @@ test('names the containers that there are when there is no such container', asyn
   expect(missing).toMatchObject({ exitCode: 64, json: { error: { hint } } });
 });
 
-test('refuses to back up a node without a swarm, and leaves no file', async () => {
-  const empty = await stage.site.startNode({ name: 'worker-1', role: 'worker' });
-  const none = await stage.backup(empty.volume, 'none.age');
-  expect(none).toMatchObject({ exitCode: 1, json: { error: { code: 'no-swarm' } } });
-  await expect(stat(stage.path('none.age'))).rejects.toMatchObject({ code: 'ENOENT' });
-  await empty.destroy();
-});
-
 test('removes its helper container', async () => {
   const engine = connect(lab.host);
   const filters = { label: [`${HELPER_LABEL}=${manager().id}`] };
@@ -274,4 +266,12 @@ test('leaves no file when it is interrupted', async () => {
   expect({ exitCode, json }).toMatchObject({ exitCode: 2, json: { error: { code: 'stopped' } } });
   const files = await readdir(stage.path('.'));
   expect(files.filter((file) => file.startsWith('interrupted'))).toEqual([]);
+});
+
+// The last one: it ends the swarm.
+test('refuses to back up a node without a swarm, and leaves no file', async () => {
+  await manager().exec(['docker', 'swarm', 'leave', '--force']);
+  const none = await stage.backup(manager().volume, 'none.age');
+  expect(none).toMatchObject({ exitCode: 1, json: { error: { code: 'no-swarm' } } });
+  await expect(stat(stage.path('none.age'))).rejects.toMatchObject({ code: 'ENOENT' });
 });

@@ -36,8 +36,8 @@ interface Advice {
 let machine: Machine;
 let worker: Node;
 let waiting: readonly Advice[];
-/** Of the error, which names the container that does not run. */
-let hint: string;
+/** It names the container and the service that should run, and do not. */
+let error: { readonly reason: string; readonly hint: string };
 
 beforeAll(async () => {
   machine = await openMachine('swarm-advice');
@@ -46,6 +46,7 @@ beforeAll(async () => {
     echo '{"labels": ["disk=ssd"], "node-generic-resources": ["gpu=card-1"]}' >/etc/docker/daemon.json
     systemctl restart docker
     tar -ch /usr/bin/sh /usr/bin/sleep $(ldd /usr/bin/sleep | grep -o '/[^ ]*') 2>/dev/null | docker import - tiny
+    docker tag tiny shop/web:1
     docker save --output /root/tiny.tar tiny
     docker swarm init --advertise-addr ${machine.address}
     docker network create --driver overlay --attachable platform
@@ -61,6 +62,7 @@ beforeAll(async () => {
   const here = '--constraint node.role==manager';
   for (const [name, [options, script]] of Object.entries(SERVICES))
     await serve(name, `${here} ${options}`, 'tiny', script);
+  await serve('web', here, 'shop/web:1');
   await serve('absent', here, 'shop/none:1');
   await waitUntil('the services', async () => {
     const replicas = await machine.ok("docker service ls --format '{{.Name}} {{.Replicas}}'");
@@ -81,7 +83,7 @@ beforeAll(async () => {
   const restored = await machine.swarm(`restore --input /root/swarm.age ${SEALED} --yes --engine-limit 1`);
   expect(restored.exitCode, restored.stderr).toBe(1);
   waiting = restored.json['waiting'] as readonly Advice[];
-  ({ hint } = restored.json['error'] as { hint: string });
+  error = restored.json['error'] as typeof error;
 });
 afterAll(() => machine[Symbol.asyncDispose]());
 
@@ -195,14 +197,23 @@ test('a service runs on a new node that has joined and got its labels', async ()
   await runs('far', onNode);
 });
 
-// Each restarts the engine.
-test.for(['fast', 'model'])('%s gets the setting of its engine', (name) => follow(name, writeSettings));
+test('services get the label and the resource of their engine', async () => {
+  const model = adviceFor('model');
+  // Both need the same restart of the engine.
+  expect([await statusOf('model'), model.commands]).toEqual(['', adviceFor('fast').commands]);
+  await writeSettings(model);
+  await follow('fast', writeSettings);
+  await runs('model');
+});
 
-test('a container that ended runs when its cause is gone', async () => {
-  expect(await statusOf('agent')).toBe('');
-  await machine.ok('touch /srv/agent/data');
-  await machine.ok(hint.replace(/^Run /, ''));
+test('a container that ended, and a service without its image, are an error, and run when the causes are gone', async () => {
+  expect(error).toMatchObject({ code: 'not-back', blame: 'finding' });
+  expect(error.reason).toMatch(/^the swarm was restored from .*service web runs 0 of 1 .*No such image/);
+  expect([await statusOf('agent'), await statusOf('web')]).toEqual(['', '']);
+  await machine.ok('touch /srv/agent/data; docker tag tiny shop/web:1');
+  await machine.ok(error.hint.replace(/^Run /, ''));
   await runs('agent');
+  await runs('web');
 });
 
 test('a service that is bound to the host name runs when the host has its old name', async () => {

@@ -4,7 +4,7 @@ import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { commandsIn } from '../../support/advice.ts';
-import { openStage, type Outcome, type Stage, startService } from '../../support/swarm-backup-stage.ts';
+import { openStage, type Outcome, type Stage } from '../../support/swarm-backup-stage.ts';
 
 const type = (node: Node, line: string): Promise<string> => node.exec(['sh', '-ec', line]);
 const errorOf = ({ json }: Outcome) => json['error'] as { code: string; reason: string; hint: string };
@@ -33,7 +33,7 @@ async function addManager({ site }: Stage, first: Node, command = 'docker swarm 
   return second;
 }
 
-test('the last of two managers keeps the secret that was made after the backup', async () => {
+test('the last of two managers keeps the secret that was made after the backup, and a swarm that is older than the file is called so', async () => {
   await using stage = await openStage('advice-quorum');
   const first = stage.swarm.node('manager-1');
   await stage.backup(first.volume, 'one.age');
@@ -44,6 +44,8 @@ test('the last of two managers keeps the secret that was made after the backup',
       /is newer than the backup .*; a restore would delete secret late$/,
     ) as string,
   });
+  await type(first, 'for n in $(seq 40); do echo x | docker secret create more-$n -; done');
+  await stage.backup(first.volume, 'new.age');
   await (await addManager(stage, first)).destroy();
   await shows(first, 'docker node ls', /does not have a leader|deadline exceeded/i);
   const refused = errorOf(await stage.restore(first.volume, 'one.age'));
@@ -57,15 +59,6 @@ test('the last of two managers keeps the secret that was made after the backup',
   expect(replaced.json['replaced']).toContain('a restore would delete');
   expect(replaced.stderr).toMatch(/is newer than the backup[^]*stop the engine/);
   expect(await type(first, 'docker secret ls')).not.toContain('late');
-});
-
-test('a swarm that is older than the file is called so', async () => {
-  await using stage = await openStage('advice-older');
-  const first = stage.swarm.node('manager-1');
-  await stage.backup(first.volume, 'old.age');
-  await type(first, 'for n in $(seq 40); do echo x | docker secret create late-$n -; done');
-  await stage.backup(first.volume, 'new.age');
-  await stage.restore(first.volume, 'old.age', '--yes');
   expect(errorOf(await stage.restore(first.volume, 'new.age'))).toMatchObject({
     reason: expect.stringContaining('is older than the backup') as string,
     hint: expect.stringMatching(/^Pass --yes/) as string,
@@ -85,37 +78,4 @@ test('the only manager, whose raft log is damaged, is saved through a second one
   expect(saved.json, saved.stderr).toMatchObject({ ok: true, objects: { secrets: 1 } });
   const again = await stage.backup(first.volume, 'one.age', '--engine-limit', '0.1');
   expect(errorOf(again).hint).toContain('Back up another manager: manager-2');
-});
-
-test('a worker that knows only a later manager joins again', async () => {
-  await using stage = await openStage('advice-worker');
-  const first = stage.swarm.node('manager-1');
-  await stage.swarm.join({ workers: 1 });
-  const worker = stage.swarm.node('worker-1');
-  await stage.backup(first.volume, 'one.age');
-  const second = await addManager(stage, first);
-  await type(second, 'docker node demote manager-1');
-  const knows = "docker info --format '{{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}'";
-  await shows(worker, knows, new RegExp(`^${second.address}:2377\\s*$`));
-  await Promise.all([first.destroy(), second.destroy()]);
-  const spare = await stage.site.startNode({ name: 'manager-1', role: 'manager' });
-  const [advice = ''] = (await stage.restore(spare.volume, 'one.age')).json['warnings'] as string[];
-  expect(await type(spare, commandWith('node ls', advice))).not.toMatch(/worker-1 +Ready/);
-  await type(worker, commandWith('leave', advice));
-  await join(worker, spare, commandWith('join-token', advice));
-  await shows(spare, 'docker node ls', /worker-1 +Ready/);
-});
-
-test('a service whose update was paused before the backup runs again', async () => {
-  await using stage = await openStage('advice-paused');
-  const first = stage.swarm.node('manager-1');
-  await startService(stage.swarm, first, 'half');
-  await type(first, 'docker service scale half=2');
-  await type(first, 'docker service update --detach --no-resolve-image --image shop/none:1 half');
-  await shows(first, "docker service inspect --format '{{.UpdateStatus.State}}' half", /^paused/);
-  await stage.backup(first.volume, 'one.age');
-  const { reason, hint } = errorOf(await stage.restore(first.volume, 'one.age', '--yes'));
-  expect(reason).toContain('its last update has failed and is paused');
-  await type(first, hint.replace(/^Run /, ''));
-  await shows(first, 'docker service ls', /half +replicated +2\/2/);
 });

@@ -1,8 +1,9 @@
 // `swarm restore` of swarm files that released versions wrote, on a new machine with the address of the lost manager.
-import { afterAll, beforeAll, expect, inject, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest';
 import { connect } from '../../../src/lab/engine/connect.ts';
 import { ignoreNotFound } from '../../../src/lab/engine/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { Site } from '../../../src/lab/swarm/site.ts';
 import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { released, WITH_SWARM_FILE } from '../../support/released.ts';
@@ -22,6 +23,8 @@ const IMAGE = 'swarm-drill/tools:d34bcbe57fab6d73';
 
 const scope = new Scope();
 let site: Site;
+let node: Node;
+let swarm: Swarm;
 /** The lost manager was in this one. */
 let network: string;
 beforeAll(async () => {
@@ -32,24 +35,41 @@ beforeAll(async () => {
   scope.defer('remove the network of the lost manager', () => ignoreNotFound(networks.remove(network)));
   const IPAM = { Config: [{ Subnet: '172.30.77.0/24' }] };
   await networks.create({ Name: network, Driver: 'bridge', Internal: true, Labels: site.labels, IPAM });
+  node = await site.startNode({ name: 'manager-1', role: 'manager' });
+  // Before its network.
+  scope.defer('remove the manager', () => node.destroy());
+  swarm = new Swarm(site, [node]);
+  await node.exec(['docker', 'tag', swarm.imageOf('tools'), IMAGE]);
 });
 afterAll(() => scope[Symbol.asyncDispose]());
 
-test.for(WITH_SWARM_FILE)('restores a swarm file of %s, with its secret', async (commit) => {
-  const node = await site.startNode({ name: 'manager-1', role: 'manager' });
-  const swarm = new Swarm(site, [node]);
-  await node.exec(['docker', 'tag', swarm.imageOf('tools'), IMAGE]);
-  const restore = (): Promise<Outcome> =>
-    outcomeOf(
-      program([
-        ...['restore', ...onNode(site, node.volume), '--input', released(`${commit}/swarm.age`)],
-        ...['--identity-file', released('identity.txt')],
-      ]),
-    );
-  try {
-    expect(await restore()).toMatchObject({ exitCode: 1, json: { error: { code: 'moved-address' } } });
+const restore = (commit: string): Promise<Outcome> =>
+  outcomeOf(
+    program([
+      ...['restore', ...onNode(site, node.volume), '--input', released(`${commit}/swarm.age`)],
+      ...['--identity-file', released('identity.txt')],
+    ]),
+  );
+
+test.for(WITH_SWARM_FILE)('refuses a swarm file of %s at another address', async (commit) => {
+  expect(await restore(commit)).toMatchObject({ exitCode: 1, json: { error: { code: 'moved-address' } } });
+});
+
+describe('at the address of the lost manager', () => {
+  beforeAll(async () => {
     await connect(site.lab.host).networks.connect(network, node.id, ADDRESS);
-    const { exitCode, json, stderr } = await restore();
+  });
+  // The next file finds a machine without a swarm and without containers.
+  afterEach(async () => {
+    await node.exec([
+      'sh',
+      '-c',
+      'docker swarm leave --force; docker ps -aq | xargs -r docker rm --force; true',
+    ]);
+  });
+
+  test.for(WITH_SWARM_FILE)('restores a swarm file of %s, with its secret', async (commit) => {
+    const { exitCode, json, stderr } = await restore(commit);
     expect(exitCode, stderr).toBe(0);
     expect(json).toMatchObject({ ok: true, alreadyRestored: false, warnings: [] });
     expect(await servicesOf(node)).toEqual(['web']);
@@ -60,7 +80,5 @@ test.for(WITH_SWARM_FILE)('restores a swarm file of %s, with its secret', async 
     expect(await node.exec(['docker', 'exec', container, 'cat', '/run/secrets/shop-password'])).toBe(
       'the password of the shop',
     );
-  } finally {
-    await node.destroy();
-  }
+  });
 });

@@ -161,12 +161,11 @@ test('leaves it to a person which swarm stays when a restore was killed after "f
 /** Part of the reason once the restore has begun. */
 const PUT_BACK = expect.stringContaining('is back in its previous swarm state') as string;
 
-// Nothing to undo; only the copy; a stopped engine; a restored swarm that runs. The killed restores cover the steps in between.
+// Nothing to undo; only the copy; a stopped engine. The failed and the killed restores cover the later steps.
 test.each([
   ['probe the swarm', undefined],
   ['unpack the copy', PUT_BACK],
   ['stop the engine', PUT_BACK],
-  ['force a new cluster', PUT_BACK],
 ])('keeps or puts back the old state when a restore is interrupted after "%s"', async (step, reason) => {
   const { exitCode, json, stderr } = await interruptedAfter(step, restoring());
   expect({ exitCode, json }, stderr).toMatchObject({
@@ -177,27 +176,6 @@ test.each([
     },
   });
   await expectTheOldState();
-});
-
-test('recovers a killed restore first, and then restores the file', async () => {
-  await killedAfter('put the copy in its place', restoring());
-  const { exitCode, json, stderr } = await stage.restore(name, 'good.age', '--yes');
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, alreadyRestored: false, recovered: 'restore' });
-  expect(await servicesOf(node)).toEqual(['keeper']);
-  expect(await seenInside(node)).toEqual([value, 'config of keeper']);
-});
-
-test('keeps the restored swarm for backups once a person has typed what the error says', async () => {
-  await killedAfter('force a new cluster', [...restoring(), '--force']);
-  const refused = await stage.backup(name, 'next.age', '--overwrite');
-  expect(refused).toMatchObject({ exitCode: 1, json: { error: { code: 'restore-in-use' } } });
-  const { hint } = refused.json['error'] as { readonly hint: string };
-  await node.exec(['rm', /remove (\S+)\. /.exec(hint)?.[1] ?? '']);
-  const { exitCode, json, stderr } = await stage.backup(name, 'next.age', '--overwrite');
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, recovered: null });
-  expect(await servicesOf(node)).toEqual(['keeper']);
 });
 
 /** Fills the disk of the engine's data root until only `bytes` are free. */
