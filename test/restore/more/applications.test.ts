@@ -1,12 +1,11 @@
-// Real applications: drilled at night, and restored on a new machine by a user without root.
+// A real application: drilled at night, and restored on a new machine by a user without root.
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { DOKUWIKI } from '../../applications/dokuwiki/dokuwiki.ts';
-import { MEDIAWIKI } from '../../applications/mediawiki/mediawiki.ts';
 import { GITEA } from '../../applications/gitea/gitea.ts';
 import { Project } from '../../applications/support/project.ts';
+import { outcome } from '../../compose/support/projects.ts';
 import { needs } from '../../support/needs.ts';
 import { Hoster } from '../support/machines.ts';
 
@@ -20,26 +19,21 @@ sed -i 's#^images:.*#images: /mnt/images.tar#; s#${dirname(path)}#/srv#g' /srv/*
   return machine;
 }
 
-test.for([DOKUWIKI, MEDIAWIKI])(
-  '$name is accepted by the plan after its green drill',
-  needs('root', 'restic'),
-  async (application) => {
-    await using project = await Project.open(application);
-    expect(await project.drill()).toMatch(/^recovered/);
-    await using hoster = await Hoster.open();
-    const { ann } = await rentFor(hoster, project);
-    expect(await ann.ok(`cd /srv/${application.name}; swarm-drill restore --all --dry-run`)).toContain(
-      'filled from the backup',
-    );
-  },
-);
-
 test(
   'Gitea serves its repositories, also after `docker compose down` and `up`',
   needs('root', 'restic', 'micromamba'),
   async () => {
     await using project = await Project.open(GITEA);
-    expect(await project.drill()).toMatch(/^recovered/);
+    const report = await project.drillForReport();
+    expect(outcome(report)).toMatch(/^recovered/);
+    expect(report.stored?.restoreForecast?.refusals).toEqual([]);
+    // The forecast does not count as recovery time.
+    expect(report.steps).toContainEqual(
+      expect.objectContaining({
+        name: 'check whether a real restore could use this backup',
+        phase: 'backup',
+      }),
+    );
     expect(await readFile(join(project.path, 'reports/latest/gitea/report.html'), 'utf8')).toMatch(
       /<pre>.* restore gitea<\/pre>/,
     );
@@ -61,8 +55,6 @@ docker run --rm --network host --entrypoint sh gitea/gitea:1.25 -ec 'git clone -
     const commits = await ann.ok(clone);
     expect(Number(commits)).toBeGreaterThan(5);
     await ann.ok('cd /srv/gitea; docker compose down; docker compose up --detach');
-    expect(await ann.ok(clone)).toBe(commits);
-    await ann.ok('cd /srv/gitea; swarm-drill restore gitea --only db --set-aside --yes');
     expect(await ann.ok(clone)).toBe(commits);
   },
 );

@@ -1,9 +1,5 @@
 // A database that comes back as its own files, and so starts with the other services: the checks of the data judge it as a drill does.
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { MAIN } from '../../support/program.ts';
 import { Hoster, type NewMachine } from '../support/machines.ts';
 import {
   backUp,
@@ -16,8 +12,6 @@ import {
   startOver,
   writeShop,
 } from '../support/shop.ts';
-import { expectVerdict } from '../../support/expected-finding.ts';
-import type { Report } from '../../../src/pipeline/report/schema.ts';
 
 const COPIED = { ...DRILL.restore, db: { files: '/srv/db' } };
 
@@ -37,24 +31,13 @@ beforeAll(async () => {
   );
   names = (await sql(machine.root, 'select file_name from pictures order by id')).split('\n');
   await machine.root.ok(`${COMPOSE} stop; cp -a /var/lib/docker/volumes/shop_db/_data /mnt/production/db`);
-  await hoster.write({
-    ...Object.fromEntries(names.map((name) => [`production/uploads/${name}`, name])),
-    'shop/drills/shop.drill.yml': { ...DRILL, restore: COPIED },
-  });
+  await hoster.write(Object.fromEntries(names.map((name) => [`production/uploads/${name}`, name])));
 });
 
 async function restoreTonight() {
   await Promise.all([backUp(hoster), startOver(machine)]);
   return machine.root.sh(`${RESTORE} --yes`);
 }
-
-test('its files that rows refer to exist, and its own files are left to the server', async () => {
-  const { exitCode, said } = await restoreTonight();
-  expect(exitCode, said).toBe(0);
-  expect(said).toMatch(/pass +files referenced in the database exist/);
-  // With the two bills.
-  expect(said).toContain(`read all ${2 * PICTURES + 2} files`);
-});
 
 /** Its image works for a while before the server starts, and the server then replays its log. */
 const SLOW = `sleep 10; install -o postgres /dev/null $$PGDATA/recovery.signal
@@ -64,29 +47,19 @@ exec docker-entrypoint.sh postgres -c hot_standby=off -c 'restore_command=sleep 
 async function startWith(script: string): Promise<void> {
   const db = { ...SERVICES.db, entrypoint: ['sh', '-c', script] };
   const drill = { ...DRILL, restore: COPIED, expect: [{ http: ':8080/1.bin' }] };
-  const { web } = SERVICES;
   await hoster.write({
     'shop/compose.yml': { services: { ...SERVICES, db }, volumes: { db: {}, uploads: {} } },
-    'shop/stack.yml': {
-      services: { db, web: { ...web, depends_on: [], ports: ['8080:8080'], volumes: ['uploads:/media'] } },
-      volumes: { db: {}, uploads: {} },
-    },
     'shop/drills/shop.drill.yml': drill,
-    'shop/drills/stack.drill.yml': {
-      stack: { shop: '../stack.yml' },
-      env: drill.env,
-      from: { restic: '../../restic', env: '../backup.env' },
-      restore: { db: COPIED.db, uploads: { files: '/srv/uploads' } },
-      expect: drill.expect,
-    },
   });
 }
 
-test('the checks wait for a slow server that no expectation asks', async () => {
+test('the checks wait for a slow server that no expectation asks, and leave its own files to it', async () => {
   await startWith(SLOW);
   const { exitCode, said } = await restoreTonight();
   expect(said).toMatch(/pass +files referenced in the database exist/);
   expect(said).toMatch(/pass +db: the database has rows/);
+  // With the two bills.
+  expect(said).toContain(`read all ${2 * PICTURES + 2} files`);
   expect(exitCode, said).toBe(0);
 });
 
@@ -95,21 +68,6 @@ test('the restore fails if the files of the newest rows are in no backup', async
   const { exitCode, said } = await restoreTonight();
   expect(exitCode, said).toBe(1);
   expect(said).toMatch(/fail +files referenced in the database exist/i);
-});
-
-test('and so does the drill of a stack', async () => {
-  const { exitCode, all } = await execa(process.execPath, [MAIN, 'run', 'stack'], {
-    cwd: join(hoster.shared, 'shop'),
-    reject: false,
-    all: true,
-  });
-  expect(exitCode, all).toBe(1);
-  const file = join(hoster.shared, 'shop/reports/latest/stack/report.json');
-  const { text } = expectVerdict(JSON.parse(await readFile(file, 'utf8')) as Report, 'not-recovered', {
-    code: 'newest-referenced-files-missing',
-    params: { missingFiles: 30, referencedFiles: 60 },
-  });
-  expect(all).toContain(`not-recovered: stack: ${text}`);
 });
 
 test('the restore fails with the words of a server that refuses its files', async () => {

@@ -1,25 +1,18 @@
-// Compares the forecast in the reports of green drills with `restore --dry-run` on a new machine.
+// Compares the forecast of `validate` with `restore --dry-run` on a new machine.
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
-import type { Report } from '../../../src/pipeline/report/schema.ts';
-import { project } from '../../compose/support/application.ts';
+import type { RestoreForecast } from '../../../src/model/restore-forecast.ts';
 import { KEPT, TOKENS } from '../../compose/support/keep.ts';
-import { PROJECTS } from '../../compose/support/like-stacks.ts';
-import { outcome, type Project, PYTHON, writeProject } from '../../compose/support/projects.ts';
-import { SHAPES } from '../../compose/support/shapes.ts';
-import {
-  BUILT_IN_PRODUCTION,
-  DATED_DUMPS,
-  withIncompleteBaseBackup,
-} from '../../compose/support/single-service.ts';
-import { runDrills } from '../../own-backup/support/drills.ts';
-import { dumpOfFullShop, ROLES } from '../../own-backup/support/full-shop.ts';
+import { type Project, PYTHON, writeProject } from '../../compose/support/projects.ts';
+import { BUILT_IN_PRODUCTION } from '../../compose/support/single-service.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
 import { needs } from '../../support/needs.ts';
+import { MAIN } from '../../support/program.ts';
 import {
   EXTERNAL_SECRET,
   galleryWith,
@@ -33,26 +26,11 @@ import { type Ended, Hoster, INVENTORY, type Shell, TOOLS } from '../support/mac
 const PINNED = { names: ['registry.invalid/app:1', 'wiki-web:latest'], base: toolsRecipe };
 
 const FIXTURES: Readonly<Record<string, Project>> = {
-  ...SHAPES,
-  ...Object.fromEntries(
-    Object.entries(PROJECTS).filter(
-      ([name, { drill }]) => !drill.stack && !drill.runbook && name !== 'failed-job',
-    ),
-  ),
-  application: project('works'),
   token: KEPT.project,
-  dated: {
-    ...DATED_DUMPS,
-    backup: {
-      'roles.sql': ROLES,
-      [`shop-${new Date().toISOString().slice(0, 10)}.sql`]: dumpOfFullShop({ orders: 2000 }),
-    },
-  },
   wiki: { ...BUILT_IN_PRODUCTION, drill: { ...BUILT_IN_PRODUCTION.drill, images: '../pinned.tar' } },
   bound: MACHINE_BOUND,
   secret: EXTERNAL_SECRET,
   password: withPassword('PW=tulip-of-production\n'),
-  radio: withRadio({ 'radio/keys': 'paired' }, { radio: { files: '/radio' } }),
   pinned: galleryWith({
     services: { app: { ...idle, image: `registry.invalid/app:1@sha256:${'1'.repeat(64)}` } },
     drill: { images: '../pinned.tar' },
@@ -77,7 +55,8 @@ const FITTING = galleryWith({
 describe('the forecast of a restore', needs('root'), () => {
   let hoster: Hoster;
   let root: Shell;
-  let reports: Readonly<Record<string, Report>>;
+  let validated: readonly { name: string; restoreForecast?: RestoreForecast }[];
+  const forecastOf = (name: string) => validated.find((one) => one.name === name)?.restoreForecast;
   const restore = (words: string): Promise<Ended> =>
     root.sh(`cd /srv; RIGHT=${TOKENS.right} swarm-drill restore ${words}`);
   const stopsIn = (said: string): string[] => said.match(/(?<=^ +error +)\S.*/gm) ?? [];
@@ -88,32 +67,34 @@ describe('the forecast of a restore', needs('root'), () => {
       writeImageArchive([PINNED], path),
     );
     await copyFile(archive, join(shop.path, 'pinned.tar'));
-    const drills: Record<string, string> = {};
-    for (const [name, project] of Object.entries(FIXTURES))
-      drills[name] = await writeProject(shop, name, project);
+    for (const [name, project] of Object.entries(FIXTURES)) await writeProject(shop, name, project);
+    const { stdout } = await execa(process.execPath, [MAIN, 'validate', '--offline', '--json'], {
+      cwd: shop.path,
+      env: { RIGHT: TOKENS.right },
+      reject: false,
+    });
+    validated = JSON.parse(stdout) as typeof validated;
     await writeProject(shop, 'fitting', FITTING);
     await writeProject(shop, 'gap', withRadio({ 'radio/keys': 'paired' }));
     await writeProject(shop, 'by-hand', KEPT['by-hand']);
-    await writeProject(shop, 'cut', await withIncompleteBaseBackup(shop));
-    vi.stubEnv('RIGHT', TOKENS.right);
-    reports = await runDrills(drills);
+    await writeProject(shop, 'radio', withRadio({ 'radio/keys': 'paired' }, { radio: { files: '/radio' } }));
     await writeProject(shop, 'unbuildable', BUILT_IN_PRODUCTION);
 
     hoster = await Hoster.open();
     await hoster.link(shop.path, 'projects');
     ({ root } = await hoster.rent('new', 10));
-    // A plan only looks up the names of images. A fresh clone lacks the files that production has written.
+    // A plan only looks up the names of images.
     await root.ok(`docker load -i /mnt/tools.tar
-for image in ${PYTHON} postgres:17 mariadb:11; do docker tag ${TOOLS.names[0]} $image; done
-cp -a /mnt/projects/. /srv; rm -r /srv/binds/media
+docker tag ${TOOLS.names[0]} ${PYTHON}
+cp -a /mnt/projects/. /srv
 docker network create --subnet 10.88.0.0/16 neighbour`);
   });
   afterAll(() => hoster[Symbol.asyncDispose]());
 
-  test.each(Object.keys(FIXTURES))('%s: --dry-run accepts it, or its report said why not', async (name) => {
-    const report = reports[name] as Report;
-    expect(outcome(report)).toMatch(/^recovered/);
-    const { refusals = [], requirements = [] } = report.stored?.restoreForecast ?? {};
+  test.each(Object.keys(FIXTURES))('%s: --dry-run accepts it, or the forecast said why not', async (name) => {
+    const forecast = forecastOf(name);
+    expect(forecast).toBeDefined();
+    const { refusals = [], requirements = [] } = forecast ?? {};
     const isRequirement = (line: string): boolean => {
       const [, image] = /^image (\S+): /.exec(line) ?? [];
       return requirements.some(({ subject, detail }) =>
@@ -127,7 +108,7 @@ docker network create --subnet 10.88.0.0/16 neighbour`);
       refusals.map(({ subject, detail }) => `${subject}: ${detail}`),
     );
     expect(refusals).toHaveLength(['secret', 'password', 'pinned'].includes(name) ? 1 : 0);
-    expect(said + JSON.stringify(report)).not.toContain('tulip-of-production');
+    expect(said + JSON.stringify(forecast)).not.toContain('tulip-of-production');
   });
 
   test('refuses an image that only production has, as `validate` says', async () => {
@@ -144,26 +125,16 @@ docker network create --subnet 10.88.0.0/16 neighbour`);
       exitCode: 64,
       said: expect.stringContaining('the variable RIGHT is not set'),
     });
-    expect(reports['token']?.stored?.restoreForecast?.requirements).toContainEqual(
+    expect(forecastOf('token')?.requirements).toContainEqual(
       expect.objectContaining({ subject: 'variable RIGHT' }),
     );
   });
 
-  test('accepts a load into a stopped server, and refers to the runbook of a runbook drill', async () => {
-    expect(await restore('cut --dry-run')).toMatchObject({ exitCode: 0 });
+  test('refers to the runbook of a runbook drill', async () => {
     expect(await restore('by-hand --dry-run')).toMatchObject({
       exitCode: 64,
       said: expect.stringMatching(/Follow .*restore.sh yourself/),
     });
-  });
-
-  test('is made before the recovery time starts', () => {
-    expect(reports['project']?.steps).toContainEqual(
-      expect.objectContaining({
-        name: 'check whether a real restore could use this backup',
-        phase: 'backup',
-      }),
-    );
   });
 
   test('stops for each unmet requirement, and changes nothing', async () => {

@@ -52,6 +52,7 @@ const FILES = {
     from: { directory: '/mnt/out' },
     restore: { db: { postgres: '/shop-*.sql' }, uploads: { files: '/uploads-*.tar' }, ...seen },
     disaster: ['total-loss', 'volume-removed', 'stack-removed'],
+    nights: 1,
   },
 };
 

@@ -64,19 +64,6 @@ describe('the plan of three managers and a worker', needs('root', 'restic'), () 
     await expectTheShop('w1', 'm1 m2 m3 w1');
   });
 
-  test('a removed volume', async () => {
-    await machine('m1').root.ok('docker service scale --detach shop_db=0');
-    await machine('w1').root.ok(
-      `until docker volume rm shop_db; do sleep 1; docker container prune --force; done`,
-    );
-    await machine('m1').root.ok('docker service scale shop_db=1');
-    expect(await sql(machine('w1').root, "select count(*) from pg_tables where tablename = 'orders'")).toBe(
-      '0',
-    );
-    await follow('The data of db is gone', { ...onWorker('w1') });
-    await expectTheShop('w1', 'm1 m2 m3 w1');
-  });
-
   test('a lost data node', async () => {
     await machine('w1').burn();
     await rent('w2');

@@ -1,4 +1,4 @@
-// The real server of each data store, restored for real from a folder of backups: as a project, and as a stack.
+// The real server of each data store, restored for real from a folder of backups: all in a project, and two in a stack.
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -34,14 +34,18 @@ describe('every kind of entry', needs('root', 'micromamba'), () => {
     await writeStack(shop, 'shop', SERVICES);
     await storeNight(shop, join(await backupsOfStores(), 'whole'), 'backup', 0.01);
     const { fields } = await initDrill(shop, 'shop', 'backup');
+    // One loads while it runs and has a secret. The other loads while it is stopped.
+    await writeStack(shop, 'two', { mongo: SERVICES.mongo, etcd: SERVICES.etcd });
+    await execa('sh', ['-ec', 'mkdir of-two; cp -a backup/mongo-* backup/etcd-* of-two'], { cwd: shop.path });
+    const { fields: ofTwo } = await initDrill(shop, 'two', 'of-two');
     hoster = await Hoster.open();
     await execa('cp', ['-a', shop.path, join(hoster.shared, 'shop')]);
     await hoster.link(join(shop.path, 'images.tar'), 'stores.tar');
     const usual = { images: '/mnt/stores.tar', from: { directory: '../backup' } };
     const idle = { image: 'postgres:18', init: true, entrypoint: ['sleep', 'infinity'] };
     await hoster.write({
-      'shop/drills/shop.drill.yml': { ...fields, ...usual },
-      'shop/drills/project.drill.yml': {
+      'shop/drills/two.drill.yml': { ...ofTwo, ...usual, from: { directory: '../of-two' } },
+      'shop/drills/shop.drill.yml': {
         ...fields,
         ...usual,
         stack: undefined,
@@ -81,7 +85,7 @@ describe('every kind of entry', needs('root', 'micromamba'), () => {
   });
 
   test('data stores of a project, which Compose then finds as its file has them', async () => {
-    const said = await machine.ann.ok('cd /srv/shop; swarm-drill restore project --yes');
+    const said = await machine.ann.ok('cd /srv/shop; swarm-drill restore shop --yes');
     for (const amount of AMOUNTS) expect(said).toContain(amount);
     expect(await machine.ann.ok('docker volume ls')).not.toContain('swarm-drill');
     expect(
@@ -93,13 +97,13 @@ describe('every kind of entry', needs('root', 'micromamba'), () => {
     await machine.ann.ok(
       'docker ps -aq | xargs -r docker rm -fv; docker volume prune -af; docker network prune -f',
     );
-    const restore = 'cd /srv/shop; swarm-drill restore shop --yes';
+    const restore = 'cd /srv/shop; swarm-drill restore two --yes';
     expect(await machine.ann.sh(restore)).toMatchObject({
       exitCode: 64,
       said: expect.stringContaining('docker swarm init'),
     });
     const said = await machine.ann.ok(`docker swarm init; ${restore}`);
-    for (const amount of AMOUNTS) expect(said).toContain(amount);
+    for (const amount of ['6,050 documents', '100 keys']) expect(said).toContain(amount);
     expect(
       await machine.ann.ok(
         "docker volume ls; docker service ls -q | xargs docker service inspect --format '{{json .Spec}}'",

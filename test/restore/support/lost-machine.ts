@@ -10,19 +10,6 @@ import { initRestic } from '../../support/restic.ts';
 
 const PASSWORD = 'lily-of-the-machine';
 
-/** The first three have a database. */
-export const SMALL_PROJECTS = [
-  'shop',
-  'crm',
-  'tickets',
-  'photos',
-  'wiki',
-  'blog',
-  'notes',
-  'books',
-  'recipes',
-];
-
 function filesOf(name: string, hasDatabase: boolean): Record<string, string> {
   const db = { ...postgres, environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: '${DB_PASSWORD}' } };
   const compose = {
@@ -52,7 +39,7 @@ function filesOf(name: string, hasDatabase: boolean): Record<string, string> {
 export async function writeSmallProjects(
   home: string,
   names: readonly string[],
-  hasDatabase = (name: string): boolean => SMALL_PROJECTS.slice(0, 3).includes(name),
+  hasDatabase = (name: string): boolean => name === 'shop',
 ): Promise<void> {
   for (const [path, text] of names.flatMap((name) => Object.entries(filesOf(name, hasDatabase(name))))) {
     await mkdir(dirname(join(home, path)), { recursive: true });

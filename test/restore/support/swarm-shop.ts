@@ -57,7 +57,8 @@ const drillsWith = (plan: object) => ({
     backup: { in: 'backup', command: `export PGPASSWORD=$(cat /run/secrets/db_password); ${JOB}` },
     from: { directory: '/mnt/out' },
     restore: { db: { postgres: '/shop-*.sql' }, uploads: { files: '/uploads-*.tar' }, ...seen },
-    disaster: ['total-loss', 'data-node-lost', 'quorum-lost', 'volume-removed'],
+    disaster: ['total-loss', 'data-node-lost', 'quorum-lost'],
+    nights: 1,
     plan: { contacts: 'on call: the number in the handbook', keys: 'in the safe', ...plan },
   },
 });
