@@ -1,12 +1,14 @@
 // The files that a container wrote outside its mounts, on the containerd image store, which deletes images that containers still use.
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { commandsAfter, type Ended, Hoster, type NewMachine } from '../support/machines.ts';
+import { expectRollbackAfterPrune } from '../support/prune.ts';
 import {
   builtWebWith,
   drillWith,
   FILES,
   layOut,
+  leaveSwarm,
   REBUILD,
   rentWithImages,
   WEB_SOURCE,
@@ -40,28 +42,57 @@ trap 'umount --lazy ${STATE}' EXIT; ${script}`);
   });
   afterAll(() => hoster[Symbol.asyncDispose]());
 
-  beforeEach(async () => {
-    await layOut(machine, {
-      ...WEB_SOURCE,
-      'compose.yml': { services: { web: builtWebWith('uploads:/media') }, volumes: { uploads: {} } },
-      'drills/shop.drill.yml': drillWith({ uploads: FILES }),
+  describe('after its image was rebuilt', () => {
+    let restored: string;
+
+    /** The script must fail, and leave the container in place. */
+    async function failOnFullDisk(script: string): Promise<Ended> {
+      const id = await ok(`${REBUILD} >/dev/null; ${ID}`);
+      const ended = await onFullDisk(script);
+      expect(await ok(ID), ended.said).toBe(id);
+      return ended;
+    }
+
+    beforeAll(async () => {
+      await layOut(machine, {
+        ...WEB_SOURCE,
+        'compose.yml': { services: { web: builtWebWith('uploads:/media') }, volumes: { uploads: {} } },
+        'drills/shop.drill.yml': drillWith({ uploads: FILES }),
+      });
+      await ok(`${REBUILD}; docker compose up --detach`);
+      await inWeb('echo precious >/opt/notes; echo mine >/media/mine; head -c 1M /dev/urandom >/opt/big');
     });
-    await ok(`${REBUILD}; docker compose up --detach`);
-    await inWeb('echo precious >/opt/notes; echo mine >/media/mine; head -c 1M /dev/urandom >/opt/big');
-  });
 
-  test('are saved by a restore and by its rollback after the image was rebuilt', async () => {
-    await inWeb(`rm /version; touch /opt/.wh.draft /opt/caf$(printf '\\351') /opt/${'long'.repeat(40)}
+    test('stay in the container if the disk is full', async () => {
+      const { exitCode, said } = await failOnFullDisk(RESTORE);
+      expect(exitCode, said).toBe(2);
+      expect(said).toMatch(/disk is full: could not save the files that container shop-web-1 wrote/);
+      await ok('docker container prune --force');
+      expect(await inWeb('cat /opt/notes /media/mine')).toBe('precious\nmine');
+    });
+
+    test('are saved by a restore', async () => {
+      await inWeb(`rm /version; touch /opt/.wh.draft /opt/caf$(printf '\\351') /opt/${'long'.repeat(40)}
 python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])' /opt/socket`);
-    const said = await ok(`${REBUILD}; ${RESTORE}`);
-    expect(await readSaved(said)).toBe('precious');
-    expect(await ok(`tar -tf ${archivesIn(said)[0]} | grep -c -e caf -e long -e .wh.draft`)).toBe('3');
+      restored = await ok(RESTORE);
+      expect(await readSaved(restored)).toBe('precious');
+      expect(await ok(`tar -tf ${archivesIn(restored)[0]} | grep -c -e caf -e long -e .wh.draft`)).toBe('3');
+    });
 
-    await inWeb('echo later >/opt/notes');
-    const rolledBack = await ok(`${REBUILD}; ${commandsAfter(said, 'old state back')}`);
-    expect(await readSaved(rolledBack)).toBe('later');
-    expect(rolledBack).toContain(archivesIn(said)[0]);
-    expect(await inWeb('ls /media')).toBe('mine');
+    test('stay in the container if a rollback cannot save them', async () => {
+      await inWeb('echo later >/opt/notes; head -c 1M /dev/urandom >/opt/big');
+      expect(await failOnFullDisk(commandsAfter(restored, 'old state back'))).toMatchObject({
+        exitCode: 1,
+        said: expect.stringContaining('could not save the files that container shop-web-1 wrote'),
+      });
+    });
+
+    test('are saved by a rollback', async () => {
+      const rolledBack = await ok(commandsAfter(restored, 'old state back'));
+      expect(await readSaved(rolledBack)).toBe('later');
+      expect(rolledBack).toContain(archivesIn(restored)[0]);
+      expect(await inWeb('ls /media')).toBe('mine');
+    });
   });
 
   test('are saved separately for a running and a stopped replica whose long names differ only at the end', async () => {
@@ -85,44 +116,21 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     expect(await readNotes(archivesIn(rolledBack).slice(-2))).toBe('later 1\nlater 2');
   });
 
-  test.for([
-    ['its image exists', 'true'],
-    ['its image was rebuilt', REBUILD],
-  ])('stay in the container if the disk is full and %s', async ([, prepare]) => {
-    const id = await ok(`${prepare} >/dev/null; ${ID}`);
-    const { exitCode, said } = await onFullDisk(RESTORE);
-    expect(exitCode, said).toBe(2);
-    expect(said).toMatch(/disk is full: could not save the files that container shop-web-1 wrote/);
-    expect(await ok(`docker container prune --force >/dev/null; ${ID}`)).toBe(id);
-    expect(await inWeb('cat /opt/notes /media/mine')).toBe('precious\nmine');
-    expect(await readSaved(await ok(RESTORE))).toBe('precious');
-  });
-
-  test('stay in the container if a rollback cannot save them', async () => {
-    const rollback = commandsAfter(await ok(RESTORE), 'old state back');
-    await inWeb('echo later >/opt/notes; head -c 1M /dev/urandom >/opt/big');
-    const id = await ok(ID);
-    expect(await onFullDisk(rollback)).toMatchObject({
-      exitCode: 1,
-      said: expect.stringContaining('could not save the files that container shop-web-1 wrote'),
+  test('make a restore refuse a container that Docker deletes when it stops, and a rollback saves them first', async () => {
+    await layOut(machine, {
+      'compose.yml': { services: { web: webWith('uploads:/media') }, volumes: { uploads: {} } },
+      'drills/shop.drill.yml': drillWith({ uploads: FILES }),
     });
-    expect(await ok(ID)).toBe(id);
-    expect(await readSaved(await ok(rollback))).toBe('later');
-  });
-
-  test('make the restore refuse a container of the project that Docker deletes when it stops', async () => {
+    const startCopy = 'docker run --detach --rm --init --name shop-web-copy copy sleep 600';
     // The image inherits the labels of the service.
-    await ok('docker commit shop-web-1 copy; docker run --detach --rm --init --name reader copy sleep 600');
+    await ok(`docker compose up --detach; docker commit shop-web-1 copy; ${startCopy}`);
     expect(await sh(RESTORE)).toMatchObject({
       exitCode: 64,
-      said: expect.stringMatching(/container reader: .*Docker deletes it when it stops/),
+      said: expect.stringMatching(/container shop-web-copy: .*Docker deletes it when it stops/),
     });
-  });
 
-  test('are saved by a rollback before it stops a container that Docker then deletes', async () => {
-    const rollback = commandsAfter(await ok(RESTORE), 'old state back');
-    await ok(`docker commit shop-web-1 copy; docker run --detach --rm --init --name shop-web-copy copy sleep 600
-docker exec shop-web-copy sh -c 'echo later >/opt/notes'`);
+    const rollback = commandsAfter(await ok(`docker rm --force shop-web-copy; ${RESTORE}`), 'old state back');
+    await ok(`${startCopy}; docker exec shop-web-copy sh -c 'echo later >/opt/notes'`);
     expect(await readSaved(await ok(rollback))).toBe('later');
   });
 
@@ -138,7 +146,7 @@ docker exec shop-web-copy sh -c 'echo later >/opt/notes'`);
         { expect: [{ http: 'store:8080/1.txt' }] },
       ),
     });
-    await ok('docker compose up --detach');
+    await ok(`${REBUILD}; docker compose up --detach`);
     await inWeb('echo precious >/opt/notes');
     expect(await ok(`${REBUILD}; ${RESTORE} --only store`)).toContain('remove the copy of the backup');
     expect(await inWeb('cat /opt/notes')).toBe('precious');
@@ -156,8 +164,8 @@ docker exec shop-web-copy sh -c 'echo later >/opt/notes'`);
         { compose: undefined, stack: { shop: '../stack.yml' } },
       ),
     });
-    onTestFinished(() => ok('docker stack rm shop; docker swarm leave --force').then(() => undefined));
-    await ok(`docker swarm init; docker stack deploy --resolve-image never -c stack.yml shop
+    onTestFinished(() => leaveSwarm(machine));
+    await ok(`${REBUILD}; docker swarm init; docker stack deploy --resolve-image never -c stack.yml shop
 timeout 60 sh -c 'until docker ps | grep shop_web; do sleep 0.5; done'
 docker exec $(docker ps -qf name=shop_web) sh -c 'echo precious >/opt/notes'`);
     const said = await ok(`${REBUILD}; ${RESTORE}`);
@@ -167,4 +175,7 @@ docker exec $(docker ps -qf name=shop_web) sh -c 'echo precious >/opt/notes'`);
     const rolledBack = await ok(`${REBUILD}; ${commandsAfter(said, 'old state back')}`);
     expect(await readSaved(rolledBack)).toBe('later');
   });
+
+  test('survive a prune of all images with the other data that was set aside, and the rollback works', () =>
+    expectRollbackAfterPrune(machine));
 });

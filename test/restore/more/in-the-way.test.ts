@@ -46,7 +46,7 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
     await expectRefusal('', /refused: image postgres:17: .*--offline disables registry access/);
   });
 
-  test('asks at a terminal, and takes only yes', async () => {
+  test('asks at a terminal, and takes only yes; refuses the stopped project, and the way back leaves it stopped', async () => {
     const answering = (keys: string) =>
       machine.ann.sh(
         `: >~/typed; { until grep -q 'Type yes' ~/typed; do sleep 0.2; done; printf '${keys}'; sleep 1; } | script -qefc '${RESTORE}' ~/typed`,
@@ -56,10 +56,7 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
     expect(await everything()).toBe(before);
     expect((await answering('yes\\r')).exitCode).toBe(0);
     await requireShop(machine);
-  });
 
-  test('refuses a stopped project, and the way back leaves it stopped', async () => {
-    await machine.ann.ok(`${RESTORE} --yes`);
     await useShop(machine);
     const state = await stateOfShop(machine);
     await machine.ann.ok(`${COMPOSE} stop`);
@@ -72,24 +69,19 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
     expect(await stateOfShop(machine)).toBe(state);
   });
 
-  test('refuses one file in one volume, and the way back leaves only that file', async () => {
+  test('refuses one file in one volume; keeps the link to another disk, and sets its data aside on that disk', async () => {
     await machine.root.ok(`docker volume create shop_uploads; touch ${UPLOADS}/.only`);
     await expectRefusal('', /refused: volume shop_uploads: has data/);
-    const said = await machine.ann.ok(`${RESTORE} --yes --set-aside`);
-    await requireShop(machine);
-    await machine.ann.ok(commandsAfter(said, 'old state back'));
-    const left = `docker ps -aq; find ${UPLOADS} /var/lib/docker/volumes/shop_db /srv/shop/paid*s -type f; [ ! -e /srv/shop/key.txt ]`;
-    expect(await machine.root.ok(left)).toBe(`${UPLOADS}/.only`);
-  });
-
-  test('keeps the link to another disk, as root, and sets its data aside on that disk', async () => {
     await machine.root.ok(
       `mkdir /srv/disk; echo old >/srv/disk/old; ln -s /srv/disk "/srv/shop/paid bill's"`,
     );
     const said = await machine.root.ok(`${RESTORE} --yes --set-aside`);
+    await requireShop(machine);
     expect(await machine.root.ok('ls -A /srv/disk; ls -A /srv/disk.aside-*')).toBe('2026\nold');
     await machine.root.ok(commandsAfter(said, 'old state back'));
     expect(await machine.root.ok('ls -A /srv/disk')).toBe('old');
+    const left = `docker ps -aq; find ${UPLOADS} /var/lib/docker/volumes/shop_db -type f; [ ! -e /srv/shop/key.txt ]`;
+    expect(await machine.root.ok(left)).toBe(`${UPLOADS}/.only`);
   });
 
   test('never sets a share aside, also one that the engine does not know yet; fills it when it is empty', async () => {

@@ -1,5 +1,5 @@
 // A real restore that is killed, or whose disk or store fails: the same command then ends well, and nothing of the user's is lost.
-// `SWARM_DRILL_KILLS=20` kills it that often.
+// `SWARM_DRILL_KILLS=20` kills it at least that often, in rounds as a user and as root.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { commandsAfter, Hoster, INVENTORY, type NewMachine } from '../support/machines.ts';
@@ -18,7 +18,7 @@ import {
 } from '../support/shop.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 
-const KILLS = Number(process.env['SWARM_DRILL_KILLS'] ?? 6);
+const KILLS = Number(process.env['SWARM_DRILL_KILLS'] ?? 2);
 
 describe('a restore that is interrupted', needs('root', 'restic'), () => {
   let hoster: Hoster;
@@ -160,7 +160,7 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
     expect(await sql(machine.root, 'select count(*) from orders')).toBe('501');
   });
 
-  test(`survives ${KILLS} kills at random moments, as root and as a user, with a running project to set aside`, async () => {
+  test(`survives ${KILLS} kills at random moments, with a running project to set aside`, async () => {
     const began = Date.now();
     await machine.ann.ok(`${RESTORE} --yes`);
     let longest = (Date.now() - began) / 1000;

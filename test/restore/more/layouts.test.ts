@@ -11,6 +11,7 @@ import {
   DUMP,
   FILES,
   layOut,
+  leaveSwarm,
   rentWithImages,
   VOLUMES,
   webWith,
@@ -70,25 +71,6 @@ describe('a restore', needs('root'), () => {
     expect(await ok('cat data/films/a data/new')).toBe('film\nnew');
   });
 
-  test('loads a directory with one dump for each table', async () => {
-    await layOut(machine, {
-      'compose.yml': {
-        services: { db: { ...DB, volumes: ['db:/var/lib/postgresql/data'] } },
-        volumes: { db: {} },
-      },
-      '../backup/tables/boxes.sql': dumpOfTable('boxes', 'rooms'),
-      '../backup/tables/rooms.sql': dumpOfTable('rooms', 'boxes'),
-      'drills/shop.drill.yml': drillWith(
-        { db: { postgres: '/tables' } },
-        { expect: [{ sql: 'select count(*) from rooms', 'at-least': 1 }] },
-      ),
-    });
-    await restored('shop');
-    expect(
-      await sql(machine.root, "select count(*) from pg_constraint, boxes, rooms where contype = 'f'"),
-    ).toBe('2');
-  });
-
   test('fills the directory of the project itself, and keeps its compose file', async () => {
     await layOut(machine, {
       'compose.yml': { services: { web: { ...webWith('.:/media'), env_file: '${STAGE}.env' } } },
@@ -111,17 +93,29 @@ describe('a restore', needs('root'), () => {
     expect(await ok('docker exec shop-web-1 cat /media/1.txt')).toBe('newer');
   });
 
-  test('puts files where Docker has created directories', async () => {
+  test('puts files where Docker has created directories, and loads a directory with one dump for each table', async () => {
     await layOut(machine, {
-      'compose.yml': { services: { web: webWith('./app.db:/app.db', './key.txt:/media/1.txt') } },
+      'compose.yml': {
+        services: {
+          db: { ...DB, volumes: ['db:/var/lib/postgresql/data'] },
+          web: webWith('./app.db:/app.db', './key.txt:/media/1.txt'),
+        },
+        volumes: { db: {} },
+      },
+      '../backup/tables/boxes.sql': dumpOfTable('boxes', 'rooms'),
+      '../backup/tables/rooms.sql': dumpOfTable('rooms', 'boxes'),
       'drills/shop.drill.yml': drillWith({
+        db: { postgres: '/tables' },
         web: { sqlite: '/app.db', at: '/app.db' },
         './key.txt': { files: '/files/1.txt' },
       }),
     });
-    await ok('docker compose up --detach; docker compose down');
+    await ok('docker compose up --detach web; docker compose down');
     expect(await restored('shop')).toContain('1 table with 3 rows');
     expect(await ok('cat key.txt')).toBe('picture one');
+    expect(
+      await sql(machine.root, "select count(*) from pg_constraint, boxes, rooms where contype = 'f'"),
+    ).toBe('2');
   });
 
   test('leaves a volume without an entry alone, is not proven, and names a service of an inactive profile', async () => {
@@ -258,12 +252,6 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
       ok(`docker exec "$(docker ps -qf name=shop.${service})" sh -c '${script}'`);
     const startOf = (service: string) =>
       ok(`docker inspect --format '{{.State.StartedAt}}' $(docker ps -qf name=shop.${service})`);
-    // If a node leaves while its tasks run, it can keep their overlay network. Compose then refuses to create `shop_default`.
-    const leaveSwarm = async () => {
-      await ok(`trap 'docker swarm leave --force' EXIT
-docker stack rm shop
-timeout 120 sh -c 'while docker network inspect shop_default >/dev/null 2>&1; do sleep 0.2; done'`);
-    };
 
     test.for(['project', 'stack'])(
       'restores one target of a %s, and leaves the others as they are',
@@ -283,7 +271,7 @@ timeout 120 sh -c 'while docker network inspect shop_default >/dev/null 2>&1; do
         });
         if (kind === 'stack') {
           await ok('docker swarm init');
-          onTestFinished(leaveSwarm);
+          onTestFinished(() => leaveSwarm(machine));
         }
         await restored('shop');
         await sql(machine.root, 'delete from orders where id > 7');

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { releasedRecord } from '../../support/released.ts';
 import { commandsAfter, Hoster, type NewMachine } from '../support/machines.ts';
+import { expectRollbackAfterPrune } from '../support/prune.ts';
 import {
   COMPOSE,
   requireShop,
@@ -191,4 +192,7 @@ cp /mnt/record.json ${pathOf('swarm-drill-restore-shop')}`);
     await ok(`docker volume prune --force; ${rollbackOf(said)}`);
     expect(await stateOfShop(machine)).toBe(state);
   });
+
+  test('keeps what it has set aside through a prune of all images, and the rollback works', () =>
+    expectRollbackAfterPrune(machine));
 });

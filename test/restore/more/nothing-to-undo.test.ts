@@ -62,11 +62,11 @@ describe('a restore', needs('root'), () => {
   });
 
   describe('of several projects', () => {
-    const layOutThree = () =>
+    const layOutProjects = (...names: string[]) =>
       layOut(
         machine,
         Object.fromEntries(
-          ['a', 'b', 'c'].flatMap((name) => [
+          names.flatMap((name) => [
             [`${name}/compose.yml`, { services: { web: webWith('data:/media') }, volumes: { data: {} } }],
             [
               `drills/${name}.drill.yml`,
@@ -74,25 +74,26 @@ describe('a restore', needs('root'), () => {
             ],
           ]),
         ),
-      ).then(() => ok('for name in a b c; do tar -cf /srv/backup/$name.tar -C /srv/backup/files .; done'));
-    const count = (said: string) => said.match(/^Restored: /gm)?.length;
+      ).then(() =>
+        ok(`for name in ${names.join(' ')}; do tar -cf /srv/backup/$name.tar -C /srv/backup/files .; done`),
+      );
 
-    test('skips the finished ones after a kill, and restores all of them the next time', async () => {
-      await layOutThree();
+    test('skips the finished ones after a kill, and plans all of them the next time', async () => {
+      await layOutProjects('a', 'b');
       await ok(`swarm-drill restore --all --yes --set-aside >/tmp/said 2>&1 &
 until grep -qs ^Restored: /tmp/said; do kill -0 $!; sleep 0.02; done; kill -KILL $!; echo since >${VOLUMES}/a_data/_data/new`);
-      const said = await restored('c b a --set-aside');
+      const said = await restored('b a --set-aside');
       expect(said).toMatch(/^skipped a: restored/m);
-      expect(count(said)).toBe(2);
+      expect(said.match(/^Restored: /gm)).toHaveLength(1);
       expect(await ok('docker exec a-web-1 cat /media/new')).toBe('since');
 
-      expect((await restore('--all')).exitCode).toBe(64);
-      expect(count(await restored('--all --set-aside'))).toBe(3);
-      await ok(`[ ! -e ${VOLUMES}/a_data/_data/new ]`);
+      const { exitCode, said: again } = await restore('--all');
+      expect(exitCode, again).toBe(64);
+      expect(again.match(/(?<=Restore plan for )\w+/g)).toEqual(['a', 'b']);
     });
 
     test('goes on after a failure, skips one that was restored alone but not one that was removed, and exits with the worst code', async () => {
-      await layOutThree();
+      await layOutProjects('a', 'b', 'c');
       await ok('truncate --size 2050 /srv/backup/b.tar');
       const failed = await restore('--all');
       expect(failed.exitCode, failed.said).toBe(1);

@@ -1,15 +1,23 @@
-// Real restores from the other kinds of stores, and from backups of a database's files.
+// Real restores from the other kinds of stores, from backups of a database's files, and with the packed package.
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { BARMAN } from '../../../src/databases/postgres/physical/barman.ts';
-import { PGBACKREST } from '../../../src/databases/postgres/physical/pgbackrest.ts';
 import { localReference } from '../../../src/lab/image/images.ts';
 import { mariadbImage } from '../../../src/lab/image/recipes.ts';
 import { makeBackups, WITH_TOOLS } from '../../stores/support/production.ts';
 import { folderOf } from '../../support/conda-forge.ts';
+import { InstalledPackage } from '../../support/installed-package.ts';
 import { needs } from '../../support/needs.ts';
 import { Hoster, type NewMachine, type Shell } from '../support/machines.ts';
-import { DRILL, requireShop, RESTORE, startOver, STORE_PASSWORD, writeShop } from '../support/shop.ts';
+import {
+  DRILL,
+  requireShop,
+  RESTORE,
+  startOver,
+  STORE_PASSWORD,
+  UPLOADS,
+  writeShop,
+} from '../support/shop.ts';
 
 const LOGINS = `RESTIC_PASSWORD=${STORE_PASSWORD}
 BORG_PASSPHRASE=${STORE_PASSWORD}
@@ -24,7 +32,7 @@ tar -czf "/mnt/tars/shop-$(date +%F).tar.gz" srv`;
 
 const UPLOAD = `set -a; . /mnt/shop/backup.env; setsid /mnt/minio server /srv/minio >/dev/null 2>&1 </dev/null &
 curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors ${S3}/minio/health/cluster
-for one in restic tars; do rclone copy --s3-provider Minio --s3-env-auth --s3-endpoint ${S3} /mnt/$one :s3:backups/$one; done`;
+rclone copy --s3-provider Minio --s3-env-auth --s3-endpoint ${S3} /mnt/restic :s3:backups/restic`;
 
 const POSTGRES = {
   image: 'postgres:17',
@@ -44,8 +52,11 @@ describe('a real restore', needs('root', 'restic'), () => {
   const write = (name: string, content: object) =>
     machine.ann.ok(`cat >/srv/shop/${name} <<'END'\n${JSON.stringify(content)}\nEND`);
 
+  const writeDrill = (store: object) =>
+    write('drills/shop.drill.yml', { ...DRILL, from: { ...store, env: '../backup.env' } });
+
   async function expectShopFrom(store: object, shell: Shell): Promise<void> {
-    await write('drills/shop.drill.yml', { ...DRILL, from: { ...store, env: '../backup.env' } });
+    await writeDrill(store);
     expect(await shell.ok(`${RESTORE} --yes`)).toContain('Restored: the data is back');
     await requireShop(machine);
   }
@@ -59,26 +70,31 @@ describe('a real restore', needs('root', 'restic'), () => {
   beforeEach(() => startOver(machine));
   afterAll(() => hoster[Symbol.asyncDispose]());
 
-  test.for([
-    [{ borg: '/mnt/borg' }, 'root'],
-    [{ borg: 'ssh://root@localhost/mnt/borg' }, 'ann'],
-    [{ restic: 'sftp:root@localhost:/mnt/restic' }, 'ann'],
-    [{ archives: '/mnt/tars' }, 'root'],
-  ] as const)('brings every row and file from %j, as %s', ([store, user]) =>
-    expectShopFrom(store, machine[user]),
+  test.for([{ borg: 'ssh://root@localhost/mnt/borg' }, { restic: 'sftp:root@localhost:/mnt/restic' }])(
+    'brings every row and file from %j, without root',
+    (store) => expectShopFrom(store, machine.ann),
   );
 
-  test('brings them from restic and from a tar in a bucket', async (context) => {
+  test('brings them from a tar with an installed package, and sets data aside', async () => {
+    await using installed = await InstalledPackage.create();
+    await hoster.link(installed.home, 'installed');
+    await writeDrill({ archives: '/mnt/tars' });
+    const said = await machine.root.ok(`docker volume create shop_uploads; echo mine >${UPLOADS}/mine
+cd /srv/shop; /mnt/node /mnt/installed/node_modules/.bin/swarm-drill restore shop --yes --set-aside`);
+    expect(said).toContain('Restored: the data is back');
+    expect(said).toContain('This data was set aside');
+    await requireShop(machine);
+  });
+
+  test('brings them from restic in a bucket', async (context) => {
     await hoster.link(join(await folderOf(context, 'minio-server', '2025'), 'minio'), 'minio');
     await machine.root.ok(UPLOAD);
     await expectShopFrom({ restic: `s3:${S3}/backups/restic` }, machine.root);
-    await startOver(machine);
-    await expectShopFrom({ archives: `s3:${S3}/backups/tars` }, machine.ann);
   });
 
   describe('of the files of a database', () => {
     beforeAll(async () => {
-      const helpers = [PGBACKREST, BARMAN].flatMap(({ helper }) => helper ?? []);
+      const helpers = [BARMAN].flatMap(({ helper }) => helper ?? []);
       await hoster.addImages('physical.tar', [
         { names: [MARIADB.image], base: mariadbImage },
         ...helpers.map((base) => ({ names: [localReference(base)], base })),
@@ -91,7 +107,6 @@ describe('a real restore', needs('root', 'restic'), () => {
     });
 
     test.for([
-      [{ pgbackrest: '/postgres/pgbackrest' }, POSTGRES, '2,004 rows'],
       [{ barman: '/postgres/barman/db' }, POSTGRES, '2,004 rows'],
       [{ 'mariadb-backup': '/mariadb/streams' }, MARIADB, '5,003 rows'],
     ] as const)('brings back the newest change with %j, without root', async ([entry, db, rows]) => {

@@ -1,9 +1,20 @@
-// What `restore` says of a backup that is lossy or old, of a site that fails, and of databases that the backup lacks.
+// What `restore` says of a backup that is lossy or old, of a site that fails or starts slowly, and of databases that the backup lacks.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { found } from '../../../src/pipeline/verify/application/services/wording.ts';
 import { dumpEnd, dumpHead } from '../../own-backup/support/dump.ts';
 import { needs } from '../../support/needs.ts';
+import { slowService, STARTS } from '../../support/slow-service.ts';
 import { Hoster, type NewMachine } from '../support/machines.ts';
-import { DB, layOut, rentWithImages, webWith } from '../support/small-project.ts';
+import {
+  DB,
+  drillWith,
+  DUMP,
+  FILES,
+  layOut,
+  rentWithImages,
+  VOLUMES,
+  webWith,
+} from '../support/small-project.ts';
 
 const RESTORE = 'cd /srv/shop; swarm-drill restore shop --yes';
 const FAILING = `import http.server as s
@@ -124,5 +135,45 @@ install -D /mnt/night.sql $file; touch -d '${days} days ago' $file`);
     expect(said).toMatch(/note +db: .*overdue/);
     expect(said).toMatch(/^Restored, and not proven: the backup is recent: db: .* old/m);
     expect(said).toContain('web:8080 returns status 500 for the page /');
+  });
+
+  describe('of the database alone, which restarts the application,', () => {
+    const drill = (fields: object = {}) => drillWith({ db: DUMP, media: FILES }, fields);
+
+    beforeAll(async () => {
+      await layOut(machine, {
+        'compose.yml': {
+          services: { db: { ...DB, volumes: ['db:/var/lib/postgresql/data'] }, web: slowService },
+          volumes: { db: {}, media: {} },
+        },
+        'drills/shop.drill.yml': drill(),
+      });
+      await machine.root.ok(RESTORE);
+    });
+
+    async function restoreDatabase(start: string, fields: object = {}) {
+      await hoster.write({ 'shop.drill.yml': drill(fields) });
+      return machine.root
+        .sh(`cp /mnt/shop.drill.yml /srv/shop/drills; echo '${start}' >${VOLUMES}/shop_media/_data/start
+${RESTORE} --only db --set-aside`);
+    }
+
+    test('waits for a slow application', async () => {
+      const { exitCode, said } = await restoreDatabase(STARTS.slow);
+      expect(exitCode, said).toBe(0);
+    });
+
+    test('fails when the RTO is over, if the application never listens', async () => {
+      const { exitCode, said } = await restoreDatabase(STARTS.hangs, { rto: '50s' });
+      expect(exitCode, said).toBe(1);
+      const closed = { subject: 'web', port: 8080, passedDeadline: 'the RTO of 50.0 s', error: undefined };
+      expect(said).toContain(found('port-not-listening', closed).text);
+    });
+
+    test('does not wait for the RTO if the application crashes', { timeout: 300_000 }, async () => {
+      const { exitCode, said } = await restoreDatabase(STARTS.crashes, { rto: '4h' });
+      expect(exitCode, said).toBe(1);
+      expect(said).toContain('the database is of a newer version');
+    });
   });
 });

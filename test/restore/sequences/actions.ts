@@ -279,7 +279,7 @@ async function expectBackupIsLive(model: Model, { root }: NewMachine, only?: Tar
     expect(await sql(root, "select count(*), to_regclass('mine') from orders")).toBe('500|');
 }
 
-export const rollBack = action(
+const rollBack = action(
   'roll back twice',
   async (model, machine) => {
     const { command = '', live } = model.rollback ?? {};

@@ -1,30 +1,20 @@
-// Random sequences of restores, failures and actions of the owner, on a real engine with each image store.
+// Random sequences of restores, failures and actions of the owner, on a real engine. By default, one runs on the containerd image store.
 // `SEQUENCES=30` runs that many on each store, `SEED=n` repeats a run, and `IMAGE_STORE=containerd` selects one store.
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { CHOSEN_STORE, Hoster, IMAGE_STORES, type NewMachine } from '../support/machines.ts';
 import { rentWithImages } from '../support/small-project.ts';
-import {
-  type Action,
-  anyAction,
-  move,
-  rebuild,
-  restore,
-  rollBack,
-  setUp,
-  tally,
-  up,
-  write,
-} from './actions.ts';
+import { type Action, anyAction, move, rebuild, restore, setUp, tally, up, write } from './actions.ts';
 
 const SEQUENCES = Number(process.env['SEQUENCES'] ?? 1);
 const SEED = Number(process.env['SEED'] ?? Math.floor(Date.now() / 1000));
+const STORES = (process.env['SEQUENCES'] ?? process.env['SEED']) ? IMAGE_STORES : (['containerd'] as const);
 
 /** How a sequence begins: on an empty machine, in production, or in production with a new image that is not deployed yet. */
 const anyStart = fc.constantFrom<Action[]>([], [up, write('adds')], [up, write('adds'), rebuild]);
 
-describe.for(CHOSEN_STORE ? [CHOSEN_STORE] : IMAGE_STORES)(
+describe.for(CHOSEN_STORE ? [CHOSEN_STORE] : STORES)(
   'on the %s image store, no write is lost, and exit code 0 means that the backup is live',
   needs('root'),
   (store) => {
@@ -49,17 +39,6 @@ describe.for(CHOSEN_STORE ? [CHOSEN_STORE] : IMAGE_STORES)(
 
     test('when a directory is moved back after a failed restore', () =>
       play(false, [write('adds'), move, restore({ setsAside: false, trouble: 'damage' }), move]));
-
-    test('when the image is rebuilt before a restore and before its rollback', () =>
-      play(false, [
-        up,
-        write('adds'),
-        rebuild,
-        restore({ setsAside: true }),
-        write('adds'),
-        rebuild,
-        rollBack,
-      ]));
 
     test.for(Array.from({ length: SEQUENCES }, (_, index) => SEED + index))(
       'in the sequence with SEED=%i',

@@ -68,3 +68,10 @@ awk '$2 ~ "^/srv/" { print $2 }' /proc/mounts | tac | xargs -r umount --lazy
 rm -rf /var/lib/docker/swarm-drill /srv/*; cp -r /mnt/backup /srv; mkdir /srv/shop; cd /srv/shop
 ${writes.join('\n')}`);
 }
+
+/** If a node leaves while its tasks run, it can keep their overlay network. Compose then refuses to create `shop_default`. */
+export async function leaveSwarm({ root }: NewMachine): Promise<void> {
+  await root.ok(`trap 'docker swarm leave --force' EXIT
+docker stack rm shop
+timeout 120 sh -c 'while docker network inspect shop_default >/dev/null 2>&1; do sleep 0.2; done'`);
+}
