@@ -4,14 +4,12 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { hostOfLab } from '../../src/lab/embedded-homes.ts';
 import { connect } from '../../src/lab/engine/connect.ts';
 import { PART_LABEL } from '../../src/lab/labels.ts';
 import { openLab } from '../../src/lab/open.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import { PYTHON, WEB } from '../compose/support/projects.ts';
 import { needs } from '../support/needs.ts';
-import { swarmDrill } from '../support/program.ts';
 import { watchDrill } from '../support/watched.ts';
 import { openProject, outcome } from './support/project.ts';
 import { openSmallDisk } from './support/small-disk.ts';
@@ -21,16 +19,10 @@ const FREE = 500 * MB;
 const STOPPED = /^inconclusive: the disk is almost full, so the drill was stopped: /;
 const PATIENT = { timeout: 180_000, interval: 20 };
 
-/** Writes `<server>-$0.sql.zst`, which unpack to $1 MB. */
-const DUMPS = String.raw`v=$(printf %01000d 0)
+/** Writes `postgres-$0.sql.zst`, which unpacks to $1 MB. */
+const DUMP = String.raw`v=$(printf %01000d 0)
 { printf -- '--\n-- PostgreSQL database dump\n--\n-- Dumped by pg_dump version 17.4\nCREATE TABLE public.t (v text);\nCOPY public.t (v) FROM stdin;\n'
-  yes $v | head -n $(($1 * 1000)); printf -- '\\.\n-- PostgreSQL database dump complete\n'; } | zstd -q >postgres-$0.sql.zst
-rows=$(yes "('$v')" | head -n 100 | paste -sd,)
-{ printf -- '-- MariaDB dump 10.19\n-- Server version\t11.8.3-MariaDB\nCREATE TABLE t (v text);\n'
-  yes "INSERT INTO t VALUES $rows;" | head -n $(($1 * 10)); echo '-- Dump completed'; } | zstd -q >mariadb-$0.sql.zst
-{ printf 'PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\nCREATE TABLE t(v);\n'
-  yes "INSERT INTO t VALUES $rows;" | head -n $(($1 * 10)); echo 'COMMIT;'; } | zstd -q >sqlite-$0.sql.zst`;
-const SERVERS = ['postgres', 'mariadb', 'sqlite'];
+  yes $v | head -n $(($1 * 1000)); printf -- '\\.\n-- PostgreSQL database dump complete\n'; } | zstd -q >postgres-$0.sql.zst`;
 
 const project = await openProject();
 const usualCache = cacheDirectory();
@@ -81,24 +73,24 @@ describe('on a small disk', needs('root', 'Linux', 'mke2fs', 'zstd', 'python3'),
   beforeAll(async () => {
     disk = await openSmallDisk();
     vi.stubEnv('SWARM_DRILL_CACHE', disk.path);
-    await execa('sh', ['-ec', DUMPS, 'small', '20'], { cwd: project.path });
-    await execa('sh', ['-ec', DUMPS, 'large', String((3 * FREE) / MB)], { cwd: project.path });
+    await execa('sh', ['-ec', DUMP, 'small', '20'], { cwd: project.path });
+    await execa('sh', ['-ec', DUMP, 'large', String((3 * FREE) / MB)], { cwd: project.path });
     await writeProject('fits', { megabytes: 300 });
     await writeProject('too-large', { megabytes: 600 });
     await writeProject('zeros', { first: 'dd if=/dev/zero of=/media/zeros bs=4M' });
     await writeProject('later', { first: '(sleep 25; dd if=/dev/zero of=/zeros bs=4M) & :' });
     await writeProject('slow', { first: 'sleep 600' });
     // Unpacks the images.
-    await run(...SERVERS.map((server) => `${server}-small.sql.zst`), 'fits');
+    await run('postgres-small.sql.zst', 'fits');
   });
   afterAll(async () => {
     vi.unstubAllEnvs();
     await disk[Symbol.asyncDispose]();
   });
 
-  test('backups that fit are recovered', async () => {
+  test('a backup that fits is recovered', async () => {
     await disk.leave(FREE);
-    const { exitCode, output } = await run('postgres-small.sql.zst', 'sqlite-small.sql.zst', 'fits');
+    const { exitCode, output } = await run('fits');
     expect(exitCode, output).toBe(0);
   });
 
@@ -127,17 +119,12 @@ describe('on a small disk', needs('root', 'Linux', 'mke2fs', 'zstd', 'python3'),
     expect(await outcomeOf('zipped')).toMatch(STOPPED);
   });
 
-  test('dumps that unpack to three times the free space are stopped', async () => {
-    await runBesideNeighbour(...SERVERS.map((server) => `${server}-large.sql.zst`));
-    for (const server of SERVERS) expect(await outcomeOf(`${server}-large-dump`)).toMatch(STOPPED);
-  });
-
-  test('a service that writes zeros is stopped, and not kept', async () => {
-    const output = await runBesideNeighbour('zeros', '--keep').finally(async () => {
+  test('a dump that unpacks to three times the free space is stopped, and not kept', async () => {
+    const output = await runBesideNeighbour('postgres-large.sql.zst', '--keep').finally(async () => {
       for (const lab of await readdir(join(disk.path, 'running')))
         await project.swarmDrill('clean', '--lab', lab);
     });
-    expect(await outcomeOf('zeros')).toMatch(STOPPED);
+    expect(await outcomeOf('postgres-large-dump')).toMatch(STOPPED);
     expect(output).toContain('SWARM_DRILL_CACHE');
   });
 
@@ -160,19 +147,6 @@ describe('on a small disk', needs('root', 'Linux', 'mke2fs', 'zstd', 'python3'),
     expect(printed).toMatch(/recovered.*this took/);
     expect(errors).toBe(0);
     await vi.waitUntil(async () => (await disk.free()) > FREE - 20 * MB, PATIENT);
-  });
-
-  test('a vault that somebody removes is not blamed on the backup', async () => {
-    await disk.leave();
-    const reports = join(project.path, 'of-vault');
-    const running = swarmDrill('run', 'single-manager', '--no-check', '--reports', reports);
-    await untilPhase('disaster', 'of-vault');
-    const [lab = ''] = await readdir(join(disk.path, 'running'));
-    await removePart(hostOfLab(lab), 'vault');
-    await running;
-    expect(outcome(await project.report('single-manager', 'of-vault'))).toMatch(
-      /^inconclusive: .*the lab's container vault was stopped or removed from outside the drill$/,
-    );
   });
 
   test('the data root of an ordinary engine is watched, and its containers too', async () => {

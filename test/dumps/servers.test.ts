@@ -1,8 +1,12 @@
-// `init --from` on a directory with dumps of several servers, and their drills with the images that the dumps ask for.
+// `init --from` on a directory with dumps of several servers, and one drill of all with the images that the dumps ask for.
 import { appendFile, cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { toDrillFile } from '../../src/drill/file-name.ts';
+import { loadDrills } from '../../src/runner/select/drill-files.ts';
+import { dumpOfTable } from '../own-backup/support/dump.ts';
 import { makeBackups } from '../stores/support/production.ts';
 import { backupsOfStores } from '../stores/support/project.ts';
 import { IMAGES, SERVERS } from '../stores/support/servers.ts';
@@ -24,6 +28,7 @@ const WHOLE = {
   'plain-dump': /^postgres:18$/,
   'custom-dump': /^postgres:18$/,
   'archive-dump': /^postgres:18$/,
+  'shelf-dump': /^postgres:18$/,
   'mongo-dump': /^mongo:8\.\d+$/,
   'mongo-folder-dump': /^mongo:8\.\d+$/,
   'atlas-dump': /^mongo:8\.0$/,
@@ -32,12 +37,19 @@ const WHOLE = {
   'mysql-dump': /^mysql:9\.\d+$/,
 };
 
+/** stores/each-store.test.ts loads the same forms into the same servers. */
+const NOT_LOADED = ['plain-dump', 'mongo-dump'];
+const LOADED = Object.keys(WHOLE).filter((drill) => !NOT_LOADED.includes(drill));
+
+const fileOf = (drill: string): string => join(project.path, `drills/${drill}.drill.yml`);
+
 /** With the tag of every minor version: conda-forge has the newest one. */
 const withMinors = (image: (typeof IMAGES)['mongo']) => ({
   ...image,
   names: Array.from({ length: 20 }, (_, minor) => `${image.names[0]}.${minor}`),
 });
 
+let written: string[];
 let output: string;
 beforeAll(async () => {
   const dumps = join(project.path, 'dumps');
@@ -49,36 +61,53 @@ beforeAll(async () => {
   const archive = gunzipSync(await readFile(join(dumps, 'mongo.archive.gz'))).toString('latin1');
   const ofAtlas = archive.replace(/(?<=server_version\0.{4}8\.)\d/s, '1');
   await project.write('dumps/atlas.archive', Buffer.from(ofAtlas, 'latin1'));
+  for (const [table, other] of Object.entries({ boxes: 'rooms', rooms: 'boxes' }))
+    await project.write(`dumps/shelf/${table}.sql`, dumpOfTable(table, other).replaceAll('17.5', '18.0'));
   await project.write('dumps/README.txt', 'These are the dumps.');
   await writeImageArchive(
     [IMAGES.postgres, ...[IMAGES.mongo, IMAGES.redis, IMAGES.mysql].map(withMinors)],
     join(project.path, 'images.tar'),
   );
   const init = await project.swarmDrill('init', '--from', 'dumps');
-  for (const name of await readdir(join(project.path, 'drills')))
-    await appendFile(join(project.path, 'drills', name), 'images: ../images.tar\n');
-  output = `${init.output}\n${(await project.swarmDrill('run')).output}`;
+  written = await readdir(join(project.path, 'drills'));
+  for (const name of written) await appendFile(join(project.path, 'drills', name), 'images: ../images.tar\n');
+  const read = async (drill: string) =>
+    parse(await readFile(fileOf(drill), 'utf8')) as { restore: { db: object } };
+  const restore: Record<string, object> = {};
+  for (const drill of LOADED) restore[drill] = (await read(drill)).restore.db;
+  await project.write('drills/together.drill.yml', stringify({ ...(await read('custom-dump')), restore }));
+  output = `${init.output}\n${(await project.swarmDrill('run', 'together', 'cut-redis-dump')).output}`;
 });
 
-test('init writes a drill for each dump, and for nothing else', async () => {
+test('init writes a drill for each dump, and for nothing else', () => {
   const names = [...Object.keys(WHOLE), 'cut-redis-dump'];
-  expect(await readdir(join(project.path, 'drills'))).toEqual(names.map((one) => `${one}.drill.yml`).sort());
+  expect(written).toEqual(names.map((one) => `${one}.drill.yml`).sort());
 });
 
-test.for(Object.entries(WHOLE))('%s is recovered by the server that wrote it', async ([drill, image]) => {
-  const report = await project.report(drill).catch(() => expect.fail(output));
+test.for(Object.entries(WHOLE))('%s gets the server that wrote it', async ([name, image]) => {
+  const [drill] = await loadDrills(toDrillFile(fileOf(name)));
+  expect(drill?.title.replace('restore of a dump into ', '')).toMatch(image);
+});
+
+test('the restore targets that init has written are recovered', async () => {
+  const report = await project.report('together').catch(() => expect.fail(output));
   expect(outcome(report)).toMatch(/^recovered: .*no application was tested/);
-  expect(report.title.replace('restore of a dump into ', '')).toMatch(image);
+  const filled = report.checks.filter(({ kind }) => kind === 'dump-loaded' || kind === 'store-has-data');
+  expect(filled.map(({ subject, result }) => `${subject}: ${result}`).sort()).toEqual(
+    LOADED.map((name) => `${name}: pass`).sort(),
+  );
 });
 
 test('the report says that a version of MongoDB has no image', async () => {
-  expect(JSON.stringify(await project.report('atlas-dump'))).toContain(
+  expect(JSON.stringify(await project.report('together'))).toContain(
     'the image mongo:8.1 was never published, so the drill used mongo:8.0',
   );
 });
 
 test('a truncated file on which the server does not start is not recovered', async () => {
-  expect(outcome(await project.report('cut-redis-dump'))).toMatch(/^not-recovered/);
+  expect(outcome(await project.report('cut-redis-dump'))).toMatch(
+    /^not-recovered: .*cannot load the data file/,
+  );
 });
 
 test('restore refuses the drill', async () => {

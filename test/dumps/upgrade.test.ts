@@ -6,9 +6,10 @@ import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { postgresImage } from '../../src/lab/image/recipes.ts';
+import { objectionsOf } from '../own-backup/support/drills.ts';
 import { makeBackups } from '../stores/support/production.ts';
 import { IMAGES } from '../stores/support/servers.ts';
-import { expectVerdict } from '../support/expected-finding.ts';
+import { expectFinding } from '../support/expected-finding.ts';
 import { writeImageArchive } from '../support/image-archive.ts';
 import { openProject, outcome } from './support/project.ts';
 
@@ -89,7 +90,6 @@ beforeAll(async () => {
   await project.write('new.yml', compose('/var/lib/postgresql'));
   await project.write('drills/old.drill.yml', drill('compose', 'old.yml'));
   await project.write('drills/new.drill.yml', drill('stack', 'new.yml', ASKS_WEB));
-  await project.write('drills/unasked.drill.yml', drill('compose', 'old.yml'));
   await project.write('evidence.yml', `notify:\n  - { kind: ping, url-env: PING_URL }\n`);
   vi.stubEnv('PING_URL', `http://127.0.0.1:${(monitor.address() as AddressInfo).port}/ping`);
 });
@@ -126,13 +126,6 @@ test('Postgres 18 and a migration are green, with the tables before and after', 
   );
 });
 
-test('a new image that no expectation queries is inconclusive, with the line to add', async () => {
-  const { report, output } = await rehearse('unasked', 'web=shop-web:2');
-  expectVerdict(report, 'inconclusive', { code: 'upgraded-service-not-asked', subject: 'web' });
-  expect(output).toContain('in: web');
-  expect(output).not.toContain('To upgrade');
-});
-
 test('Postgres 18 with the mount path of 17 is not green, and the line is named', async () => {
   const { report, output, exitCode } = await rehearse('old', 'db=postgres:18');
   expect(exitCode, output).toBe(2);
@@ -140,11 +133,13 @@ test('Postgres 18 with the mount path of 17 is not green, and the line is named'
   expect(report.failure?.hint).toContain('/var/lib/postgresql/data (old.yml, line 6)');
 });
 
-test('a migration that fails on the data is not green, with its error and the line of the image', async () => {
+test('a migration that fails on the data is inconclusive, and so is a new image that no expectation queries', async () => {
   const { report, output } = await rehearse('old', 'web=shop-web:3');
   expect(outcome(report)).toMatch(/^inconclusive: .*check constraint/);
   expect(output).toContain('web (old.yml, line 8)');
-  expect(output).not.toMatch(/internet|swarm-drill accept/);
+  expect(output).not.toMatch(/internet|swarm-drill accept|To upgrade/);
+  expectFinding(objectionsOf(report), { is: 'doubt', code: 'upgraded-service-not-asked', subject: 'web' });
+  expect(JSON.stringify(report.checks.find(({ kind }) => kind === 'services-asked'))).toContain('in: web');
 });
 
 test('a substitute for the new image proves nothing', async () => {

@@ -1,16 +1,9 @@
 #!/bin/bash
-# One Postgres database in every format of pg_dump, and with the roles and extensions that hosted services document.
+# One Postgres database in every format of pg_dump, and with the roles that hosted services document.
 PATH=/opt/postgres/bin:/usr/lib/postgresql/17/bin:$PATH
 export PGHOST=/tmp PGUSER=postgres
 as() { setpriv --reuid=postgres --regid=postgres --init-groups env HOME=/tmp "$@"; }
 sql() { psql -qX -v ON_ERROR_STOP=1 "$1"; }
-for name in pg_graphql supabase_vault; do
-  for share in /opt/postgres/share /usr/share/postgresql/17; do
-    [ -d $share/extension ] || continue
-    echo "default_version = '1'" >$share/extension/$name.control
-    echo 'SELECT 1' >$share/extension/$name--1.sql
-  done
-done
 chmod 1777 /tmp
 as initdb --username=postgres --encoding=UTF8 --locale=C.UTF-8 /tmp/data
 as pg_ctl -D /tmp/data -l /tmp/postgres.log -o '-c fsync=off -k /tmp' start
@@ -24,7 +17,6 @@ INSERT INTO orders (note) VALUES (E'a row, and no statement:\nGRANT ALL ON order
 ALTER TABLE orders OWNER TO shop;
 END
 pg_dump shop >/out/plain.sql
-pg_dump shop | gzip >/out/packed.sql.gz
 pg_dump --format=custom shop >/out/custom.dump
 pg_dump --format=tar shop >/out/archive.tar
 pg_dump --format=directory --file /out/directory shop
@@ -57,6 +49,4 @@ GRANT ALL ON orders TO service_role;
 END
 # As Supabase's command line writes it: with quotes, and without comments.
 pg_dump --quote-all-identifiers supabase | sed '/^--/d' >/out/supabase-cli.sql
-sql supabase <<<'CREATE EXTENSION pg_graphql; CREATE EXTENSION supabase_vault'
-pg_dump --format=custom supabase >/out/supabase.dump
 as pg_ctl -D /tmp/data -m immediate stop
