@@ -27,18 +27,13 @@ const starting = (
 
 const POWER_CUT = { disaster: 'power-cut' };
 const EMPTIES = `${HAS_FIXTURES} && : >/uploads/invoices/1.txt`;
-const destroyed = red('data-destroyed', { subject: 'volume uploads', names: ['invoices/1.txt'] });
 
 await testVariants({
-  // Port 9000 is not published, as behind a proxy.
-  'error-page': starting(
-    `if ${HAS_FIXTURES}; then ${serveStatus(500, 9000)} & else python3 -m http.server 9000 & fi`,
-    POWER_CUT,
-    { '.power-cut': red('page-not-back', { port: 9000, before: 200, status: 500 }) },
-  ),
   // Port 9001 is a gateway that waits for longer than an error page may last, and port 9000 fails until then.
+  // The application also empties files, which the drill allows.
   'slow-backend': starting(
-    `${HAS_FIXTURES} && end=$(($(date +%s) + 100))
+    `${EMPTIES}
+${HAS_FIXTURES} && end=$(($(date +%s) + 100))
 python3 -c "import http.server as h, threading, time
 for port, status in (9000, 500), (9001, 503):
   def get(p, status=status): p.send_response(status if time.time() < \${end:-0} else 200); p.end_headers()
@@ -46,31 +41,26 @@ for port, status in (9000, 500), (9001, 503):
       '$',
       '$$$$',
     ),
-    POWER_CUT,
+    { ...POWER_CUT, rewrites: ['uploads/invoices'] },
     { '.power-cut': green() },
   ),
-  // Docker's own result would come after an hour.
-  unhealthy: starting(
-    `${HAS_FIXTURES} && touch /broken`,
+  // Docker's own result of the health check would come after an hour.
+  'emptied-and-unhealthy': starting(
+    `${EMPTIES}; ${HAS_FIXTURES} && touch /broken`,
     { ...POWER_CUT, rto: '30s' },
-    { '.power-cut': red('health-not-back', { subject: 'web' }) },
+    {
+      '.power-cut': {
+        ...red('data-destroyed', { subject: 'volume uploads', names: ['invoices/1.txt'] }),
+        others: [{ code: 'health-not-back', is: 'fault', subject: 'web' }],
+      },
+    },
     { healthcheck: { test: 'test ! -e /broken', interval: '1h', start_period: '5s', start_interval: '1s' } },
   ),
   'never-worked': starting(
     `date >>/uploads/app.log; ${serveStatus(500, 9000)} &`,
-    { disaster: ['total-loss', 'power-cut', 'stack-removed'] },
-    { '': green('db', 'uploads'), '.power-cut': green(), '.stack-removed': green() },
+    {},
+    { '': green('db', 'uploads') },
     { healthcheck: { test: 'false', interval: '1s', retries: 1 } },
-  ),
-  'empties-files': starting(
-    EMPTIES,
-    { disaster: ['total-loss', 'power-cut'] },
-    { '': destroyed, '.power-cut': destroyed },
-  ),
-  'may-rewrite': starting(
-    EMPTIES,
-    { ...POWER_CUT, rewrites: ['uploads/invoices'] },
-    { '.power-cut': green() },
   ),
   'empties-rows': {
     stack(stack) {

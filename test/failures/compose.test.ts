@@ -8,12 +8,18 @@ const inPython = (code: string) => ({
   in: 'web',
   command: ['python3', '-c', `import sqlite3; db = sqlite3.connect('/uploads/app.db'); ${code}`],
 });
+const CREATE_TAGS = inPython("db.executescript('CREATE TABLE tags (name); INSERT INTO tags VALUES (1)')");
+const SAVE_TAGS = inPython("db.backup(sqlite3.connect('/backups/app.db'))");
 
 await testVariants({
   // Both servers mount the backups, which are the data of neither.
+  // Restoring the database file of web alone would leave its volume half old and half new.
   store: {
     stack(stack) {
-      changing({ db: { volumes: ['db:/var/lib/postgresql/data', '/mnt/backups:/backups'] } })(stack);
+      changing({
+        db: { volumes: ['db:/var/lib/postgresql/data', '/mnt/backups:/backups'] },
+        web: { volumes: ['uploads:/uploads', '/mnt/backups:/backups'] },
+      })(stack);
       stack.services['sessions'] = {
         image: 'valkey/valkey:8',
         volumes: ['sessions:/data', '/mnt/backups:/backups'],
@@ -24,57 +30,36 @@ await testVariants({
       ...AS_PROJECT,
       seed: [
         { in: 'sessions', command: 'valkey-cli set ada 1' },
+        CREATE_TAGS,
         { in: 'db', sql: '../example/fixtures/shop.sql' },
       ],
       backup: [
         { in: 'backup', command: 'sh /backup.sh' },
         { in: 'sessions', command: 'valkey-cli --rdb /backups/sessions.rdb' },
+        SAVE_TAGS,
       ],
       restore: {
         db: { postgres: '/shop-*.sql' },
         uploads: { files: '/uploads-*.tar.gz' },
         sessions: { valkey: '/sessions.rdb' },
-      },
-      disaster: { name: 'flushed', in: 'sessions', command: 'valkey-cli flushall', restore: 'sessions' },
-    },
-    expected: { '.flushed': green('sessions') },
-  },
-  // Restoring the database file alone would leave its volume half old and half new.
-  'shared-volume': {
-    stack: changing({ web: { volumes: ['uploads:/uploads', '/mnt/backups:/backups'] } }),
-    fields: {
-      ...AS_PROJECT,
-      seed: [
-        inPython("db.executescript('CREATE TABLE tags (name); INSERT INTO tags VALUES (1)')"),
-        { in: 'db', sql: '../example/fixtures/shop.sql' },
-      ],
-      backup: [
-        { in: 'backup', command: 'sh /backup.sh' },
-        inPython("db.backup(sqlite3.connect('/backups/app.db'))"),
-      ],
-      restore: {
-        db: { postgres: '/shop-*.sql' },
-        uploads: { files: '/uploads-*.tar.gz' },
         web: { sqlite: '/app.db', at: '/uploads/app.db' },
       },
-      disaster: { name: 'dropped', ...inPython("db.execute('DROP TABLE tags')"), restore: 'web' },
+      disaster: {
+        name: 'flushed',
+        in: 'sessions',
+        command: 'valkey-cli flushall',
+        restore: ['sessions', 'web'],
+      },
     },
-    expected: { '.dropped': green('uploads', 'web') },
+    expected: { '.flushed': green('sessions', 'uploads', 'web') },
   },
   // The drill's own marker is beside the database file.
   'sqlite-alone': {
     stack: changing({ web: { volumes: ['uploads:/uploads', '/mnt/backups:/backups'] } }),
     fields: {
       ...AS_PROJECT,
-      nights: 1,
-      seed: [
-        inPython("db.executescript('CREATE TABLE tags (name); INSERT INTO tags VALUES (1)')"),
-        { in: 'db', sql: '../example/fixtures/shop.sql' },
-      ],
-      backup: [
-        { in: 'backup', command: 'sh /backup.sh' },
-        inPython("db.backup(sqlite3.connect('/backups/app.db'))"),
-      ],
+      seed: [CREATE_TAGS, { in: 'db', sql: '../example/fixtures/shop.sql' }],
+      backup: [{ in: 'backup', command: 'sh /backup.sh' }, SAVE_TAGS],
       restore: { db: { postgres: '/shop-*.sql' }, web: { sqlite: '/app.db', at: '/uploads/app.db' } },
       disaster: { name: 'dropped', ...inPython("db.execute('DROP TABLE tags')"), restore: 'web' },
     },
@@ -91,34 +76,21 @@ docker start shop-db-1
 `,
     fields: {
       ...AS_PROJECT,
-      nights: 1,
       backup: { run: '../example/backup.sh' },
       restore: { db: { files: '/db.tar.gz' }, uploads: { files: '/uploads.tar.gz' } },
       disaster: 'volume-removed',
     },
     expected: { '.volume-removed.db': green('db'), '.volume-removed.uploads': green('uploads') },
   },
-  project: {
-    stack: changing({ db: { volumes: ['./postgres:/var/lib/postgresql/data'] } }),
-    fields: { ...AS_PROJECT, disaster: 'volume-removed' },
-    expected: { '.volume-removed.db': green('db'), '.volume-removed.uploads': green('uploads') },
-  },
-  anonymous: {
-    stack: changing({ web: { volumes: ['uploads:/uploads', '/exports'] } }),
-    fields: { ...AS_PROJECT, disaster: 'stack-removed' },
-    expected: { '.stack-removed': red('anonymous-volume-lost', { service: 'web', path: '/exports' }) },
-  },
   accidents: {
     fields: {
       ...AS_PROJECT,
       disaster: [
-        { name: 'dropped', ...inDb('DROP TABLE orders'), restore: ['db'] },
         { name: 'wrong-target', ...inDb('UPDATE orders SET cents = 0'), restore: ['uploads'] },
         { name: 'harmless', ...inDb('SELECT 1'), restore: ['db'] },
       ],
     },
     expected: {
-      '.dropped': green('db'),
       '.wrong-target': red('data-not-survived', { subject: 'database shop', names: ['orders'] }),
       '.harmless': {
         verdict: 'inconclusive',

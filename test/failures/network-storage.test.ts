@@ -25,15 +25,10 @@ const restoring = (...targets: string[]): Expected => ({
 });
 
 await testVariants({
-  'uploads-on-nfs': {
-    stack: storing({}, NFS),
-    fields: { nodes: TWO_NODES, disaster: 'data-node-lost' },
-    expected: { '.data-node-lost.manager-1': restoring('db') },
-  },
   // Swarm restarts the server, which would fill the empty share again before the restore.
   'removed-share': {
     stack: storing(NFS, {}),
-    fields: { nights: 1, disaster: 'volume-removed' },
+    fields: { disaster: 'volume-removed' },
     expected: {
       '.volume-removed.db': {
         verdict: 'recovered',

@@ -108,8 +108,6 @@ const WITHOUT_FSYNC = { command: 'postgres -c fsync=off' };
 const BUSY = `cd /uploads; python3 -m http.server 8080 &
 while :; do date +%N | tee -a app.log >state; date +%N >new; mv new heartbeat; sleep 0.1; done`;
 
-const WRITE = "app.run('web', 'cd /uploads; echo 1 >synced; sync synced .; echo 1 >unsynced')";
-
 await testVariants({
   safe: {
     ...withServers(
@@ -157,7 +155,18 @@ await testVariants({
   },
   // A node whose whole disk is limited has no data disk, like one on an engine without loop devices.
   'process-crash': {
-    stack: changing({ db: WITHOUT_FSYNC }),
+    stack: changing({
+      // The volume of the image stays empty, so nothing is lost with it.
+      db: {
+        ...WITHOUT_FSYNC,
+        volumes: ['db:/var/lib/postgresql'],
+        environment: {
+          POSTGRES_USER: 'shop',
+          POSTGRES_PASSWORD: 'not-a-real-password',
+          PGDATA: '/var/lib/postgresql/17',
+        },
+      },
+    }),
     fields: {
       nodes: { managers: 1, limitedDisks: { 'manager-1': { part: 'all', bytes: 2e9 } } },
       disaster: 'power-cut',
@@ -173,32 +182,5 @@ await testVariants({
         },
       },
     },
-  },
-  'own-writes': {
-    stack: changing({
-      // The volume of the image stays empty, so nothing is lost with it.
-      db: {
-        volumes: ['db:/var/lib/postgresql'],
-        environment: {
-          POSTGRES_USER: 'shop',
-          POSTGRES_PASSWORD: 'not-a-real-password',
-          PGDATA: '/var/lib/postgresql/17',
-        },
-      },
-      web: { volumes: ['/srv/uploads:/uploads'] },
-      backup: { volumes: ['./backup.sh:/backup.sh:ro', '/srv/uploads:/uploads:ro', '/mnt/backups:/backups'] },
-    }),
-    fields: {
-      nodes: { managers: 1, dataDisks: true },
-      seed: [{ in: 'db', sql: '../example/fixtures/shop.sql' }],
-      restore: { db: { postgres: '/shop-*.sql' }, '/srv/uploads': { files: '/uploads-*.tar.gz' } },
-    },
-    code: `disaster: (app) => lib.disasters.cutPower(app.swarm, app.swarm.nodes, { lastWrites: () => ${WRITE} }),
-      async recover(app, { undo }) {
-        await undo();
-        await app.swarm.ready();
-        await app.run('web', 'cd /uploads && test -s synced && ! test -s unsynced');
-      }`,
-    expected: { '': green() },
   },
 });

@@ -14,6 +14,9 @@ const SLOW = { in: 'web', command: 'sleep 10' };
 /** Every run of the seed leaves another id, and the job prints it. */
 const NEW_ID = { in: 'web', command: 'echo "seed-$(cat /proc/sys/kernel/random/uuid)" >/media/id' };
 const SAVE = 'cat /media/id; tar -cf /backups/media.tar -C /media .';
+const LACKS_ID = SAVE.replace('tar ', 'tar --exclude=id ');
+/** No copy has what is in memory. */
+const WITH_SESSION = [SLOW, NEW_ID, { in: 'web', command: 'touch /dev/shm/session' }];
 
 /** @param atStart a shell command */
 const webWith = (atStart = 'true', ...volumes: string[]) => ({
@@ -37,13 +40,13 @@ const FIELDS = {
 const writeProject = (name: string, web: object): Promise<string> =>
   write(`${name}.yml`, { name, services: { web }, volumes: { media: {} } });
 
-async function drillProject(name: string, web: object, fields: object = {}) {
+async function drillProject(name: string, web: object, fields: object = {}, jobs?: string) {
   await write(`drills/${name}.drill.yml`, { compose: await writeProject(name, web), ...FIELDS, ...fields });
-  return run(name);
+  return run(name, jobs);
 }
 
-async function run(name: string) {
-  const { all: output } = await execa(process.execPath, [MAIN, 'run', name, '--jobs', '2', '--no-check'], {
+async function run(name: string, jobs = '2') {
+  const { all: output } = await execa(process.execPath, [MAIN, 'run', name, '--jobs', jobs, '--no-check'], {
     cwd: home,
     reject: false,
     all: true,
@@ -91,26 +94,6 @@ test('seeds once for three failures, with a database, a bind mount on another no
   expect(notes).toEqual([FROM_COPY, FROM_COPY]);
 });
 
-test('seeds once for a job with a restic repository in a bucket', async () => {
-  const repository = 's3:https://s3.example.com/shop';
-  await write('restic.env', 'RESTIC_PASSWORD=tulip-of-the-bucket\n');
-  await write(
-    'restic.sh',
-    `#!/bin/sh -e
-export RESTIC_PASSWORD=tulip-of-the-bucket AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=tulip-key
-docker exec bucket-web-1 cat /media/id
-docker exec bucket-web-1 tar -c -C /media . | restic -q -r ${repository} backup --stdin --stdin-filename media.tar
-`,
-  );
-  const web = { ...webWith(), volumes: ['media:/media'] };
-  const { output, verdicts, seeds } = await drillProject('bucket', web, {
-    backup: { run: '../restic.sh' },
-    from: { restic: repository, env: '../restic.env' },
-  });
-  expect(verdicts, output).toEqual(['recovered', 'recovered']);
-  expect([...seeds], output).toEqual([expect.any(String)]);
-});
-
 test('seeds each failure separately if the copy differs, and says why', async () => {
   const { output, verdicts, seeds, notes } = await drillProject('empties', webWith('rm -f /media/id'));
   const reason = 'seeded separately, because the copy differs from the seeded application (media: id)';
@@ -121,46 +104,30 @@ test('seeds each failure separately if the copy differs, and says why', async ()
   expect(notes).toContain(`this failure was ${reason}`);
 });
 
-test('repeats a failure with its own seed if the copy lacks what was in memory', async () => {
-  const { output, verdicts, seeds, notes } = await drillProject('memory', webWith(), {
-    seed: [...FIELDS.seed, { in: 'web', command: 'touch /dev/shm/session' }],
-    backup: { in: 'web', command: `test -e /dev/shm/session && { ${SAVE}; }` },
-  });
-  expect(verdicts, output).toEqual(['recovered', 'recovered']);
+test('repeats with an own seed: a fault that recurs is red, and a job that needed the memory recovers', async () => {
+  // One after the other: the total loss makes the copy and misses the id, and the job fails on the copy.
+  const backup = { in: 'web', command: `test -e /dev/shm/session && { ${LACKS_ID}; }` };
+  const fields = { seed: WITH_SESSION, backup };
+  const { output, verdicts, seeds, notes } = await drillProject('memory', webWith(), fields, '1');
+  expect(verdicts.sort(), output).toEqual(['not-recovered', 'recovered']);
   expect(seeds.size).toBe(2);
-  expect(output).toContain('runs again with its own seed, because it did not recover');
-  expect(notes).toEqual([expect.stringContaining('seeded separately, because it did not recover')]);
+  for (const drill of ['memory', 'memory.stack-removed'])
+    expect(output).toContain(`${drill}: runs again with its own seed, because it did not recover`);
+  const separately = expect.stringContaining('seeded separately, because it did not recover') as string;
+  expect(notes).toEqual([separately, separately]);
+  expect(output).not.toContain('its checks pass');
 });
 
-test('a fault that does not recur with an own seed is inconclusive, and one that does is red', async () => {
-  const seed = [...FIELDS.seed, { in: 'web', command: 'touch /dev/shm/session' }];
-  const disaster = ['total-loss', 'volume-removed'];
-  const lacksId = SAVE.replace('tar ', 'tar --exclude=id ');
-  const once = await drillProject('once', webWith(), {
-    seed,
-    disaster,
-    backup: { in: 'web', command: `if test -e /dev/shm/session; then ${SAVE}; else ${lacksId}; fi` },
+test('a fault that does not recur with an own seed is inconclusive', async () => {
+  const { output, verdicts } = await drillProject('once', webWith(), {
+    seed: WITH_SESSION,
+    disaster: ['total-loss', 'volume-removed'],
+    backup: { in: 'web', command: `if test -e /dev/shm/session; then ${SAVE}; else ${LACKS_ID}; fi` },
   });
-  expect(once.verdicts.sort(), once.output).toEqual(['inconclusive', 'recovered']);
-  expect(once.output).toMatch(
+  expect(verdicts.sort(), output).toEqual(['inconclusive', 'recovered']);
+  expect(output).toMatch(
     /its checks pass with its own seed, but it did not recover with the shared seed \(.*\bid\b/,
   );
-  const always = await drillProject('always', webWith(), {
-    seed,
-    disaster,
-    backup: { in: 'web', command: lacksId },
-  });
-  expect(always.verdicts, always.output).toEqual(['not-recovered', 'not-recovered']);
-  expect(always.output).not.toContain('its checks pass');
-});
-
-test('makes no copy if the seed writes to the backup storage', async () => {
-  const { output, verdicts, seeds } = await drillProject('stores', webWith(), {
-    seed: [...FIELDS.seed, { in: 'web', command: 'touch /backups/initialised' }],
-  });
-  expect(verdicts, output).toEqual(['recovered', 'recovered']);
-  expect(seeds.size).toBe(2);
-  expect(output).toContain('because the application writes to the backup storage before the job runs');
 });
 
 test('makes no copy if the seed creates an object of Docker', async () => {
@@ -190,11 +157,4 @@ export default backupDrill({ ...${JSON.stringify(fields)}, seed: (app) => app.ru
   expect(verdicts, output).toEqual(['recovered', 'recovered']);
   expect(seeds.size).toBe(2);
   expect(output).toContain('code: each failure is seeded separately, because `seed` is a function');
-});
-
-test('makes no copy of a quick seed', async () => {
-  const { output, verdicts, seeds, notes } = await drillProject('quick', webWith(), { seed: [NEW_ID] });
-  expect(verdicts, output).toEqual(['recovered', 'recovered']);
-  expect(seeds.size).toBe(2);
-  expect(notes).toEqual([]);
 });

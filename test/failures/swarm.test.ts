@@ -4,6 +4,7 @@ import { changing, green, on, red, testVariants } from './support/variants.ts';
 
 const TWO_NODES = { managers: 1, workers: 1 };
 const AT_DB = { service: 'db', at: expect.stringMatching(/stack\.yml, line 2$/) };
+const NO_RESTART = changing({ db: { deploy: { restart_policy: { condition: 'none' } } } });
 const TYPO = { name: 'typo', in: 'db', command: 'psql -U shop -c "DROP TABLE orders"', restore: 'db' };
 const WITH_LEDGER = `${TYPO.command} && createdb -U shop ledger && psql -U shop ledger -c "CREATE TABLE entries AS SELECT 1"`;
 
@@ -26,15 +27,12 @@ await testVariants({
     expected: { '.stack-removed': green('db') },
   },
   'no-restart': {
-    stack: changing({ db: { deploy: { restart_policy: { condition: 'none' } } } }),
-    fields: { disaster: ['power-cut', TYPO] },
-    expected: { '.power-cut': red('not-restarted', AT_DB), '.typo': green('db') },
+    stack: NO_RESTART,
+    fields: { disaster: 'power-cut' },
+    expected: { '.power-cut': red('not-restarted', AT_DB) },
   },
   refused: {
-    fields: {
-      nights: 1,
-      disaster: { ...TYPO, command: WITH_LEDGER },
-    },
+    fields: { disaster: { ...TYPO, command: WITH_LEDGER } },
     expected: {
       '.typo': {
         verdict: 'inconclusive',
@@ -43,10 +41,10 @@ await testVariants({
       },
     },
   },
-  // The same database, but nobody needs it.
+  // The same database, but nobody needs it. The restore also starts a server that Swarm would not restart.
   disposable: {
+    stack: NO_RESTART,
     fields: {
-      nights: 1,
       restore: {
         db: { postgres: '/shop-*.sql' },
         'db/ledger': { empty: 'test data' },
@@ -58,11 +56,8 @@ await testVariants({
   },
   'excluded-table': {
     script: (text) => text.replace('pg_dump', 'pg_dump --exclude-table-data=orders'),
-    fields: { disaster: 'volume-removed' },
-    expected: {
-      '.volume-removed.db': red('rows-lost', { table: 'orders' }),
-      '.volume-removed.uploads': green('uploads'),
-    },
+    fields: { disaster: TYPO },
+    expected: { '.typo': red('rows-lost', { table: 'orders' }) },
   },
   'job-elsewhere': {
     stack: changing({

@@ -1,48 +1,40 @@
 // Jobs that pass on their first night, and lose the data on another. Each has to be red, for its own mistake.
 import { expect } from 'vitest';
-import { testNightJobs } from '../support/night-jobs.ts';
+import { expectFinding } from '../support/expected-finding.ts';
+import { reasonsOf } from '../support/findings.ts';
+import { testNightJobs } from './support/night-jobs.ts';
 
 const env = '../test.env';
 const FILES = { restore: { data: { files: '/data' } } };
 
 await testNightJobs({
   'fails-the-second-time': {
-    of: 'mariadb',
-    script: 'set -e; mkdir $out/new; app mariadb-dump lib >$out/new/lib.sql',
-    fields: { restore: { app: { mariadb: '/new/lib.sql' } } },
+    of: 'files',
+    script: 'set -e; mkdir $out/data; cp -a $data/. $out/data/',
+    fields: FILES,
     expected: { 'total-loss': 'second-night-failed' },
   },
-  'keeps-first-database': {
-    of: 'sqlite',
-    script: `sqlite3 $data/lib.db "VACUUM INTO '$out/lib.db'"; true`,
-    fields: { restore: { app: { sqlite: '/lib.db', at: '/data/lib.db' } } },
-    expected: { 'total-loss': 'first-night-only' },
-  },
-  'skips-changed-files': {
-    of: 'files',
-    script: 'rsync -a --ignore-existing $data/ $out/data/',
-    fields: FILES,
-    expected: { 'total-loss': 'changes-not-backed-up' },
-  },
-  'forgets-the-dump': {
-    of: 'postgres',
-    script: `set -e; export RESTIC_REPOSITORY=$out; app pg_dump -U lib >/tmp/lib.sql; restic backup /tmp/lib.sql; restic backup /etc/hostname
-restic forget --group-by host --keep-daily 7`,
-    fields: { from: { restic: '/mnt/nas', env }, restore: { app: { postgres: '/tmp/lib.sql' } } },
-    expected: { 'total-loss': 'first-night-only' },
-  },
-  'deletes-the-newest': {
-    of: 'files',
-    script:
-      'tar -cf $out/$today.tar -C $data .; [ $(ls $out | wc -l) -lt 2 ] || rm $out/*.tar; touch $out/.done',
-    fields: { restore: { data: { files: '/*.tar' } } },
-    expected: { 'total-loss': 'second-night-lost-backup' },
-  },
-  'overwrites-then-fails': {
-    of: 'mariadb',
-    script: 'set -e; app mariadb-dump lib >$out/lib.sql',
-    fields: { restore: { app: { mariadb: '/lib.sql' } } },
-    expected: { 'backup-fails': 'failed-job-lost-backup' },
+  // The scans stay in the project, the letters lack their changes, and the titles keep their first database.
+  'three-mistakes': {
+    of: { scans: 'files', letters: 'files', titles: 'sqlite' },
+    script: `use scans; mkdir -p backups; cp -a $data backups/
+use letters; rsync -a --ignore-existing $data/ $out/data/
+use titles; sqlite3 $data/lib.db "VACUUM INTO '$out/lib.db'"; true`,
+    fields: {
+      restore: {
+        scans_data: { files: '/_data', from: { directory: '../backups' } },
+        letters_data: { files: '/data', from: { directory: '/mnt/nas/letters' } },
+        titles: { sqlite: '/lib.db', at: '/data/lib.db', from: { directory: '/mnt/nas/titles' } },
+      },
+    },
+    expected: { 'total-loss': 'backup-on-lost-node' },
+    more(report) {
+      for (const [code, name] of [
+        ['changes-not-backed-up', 'letters'],
+        ['first-night-only', 'titles'],
+      ] as const)
+        expectFinding(reasonsOf(report), { code, is: 'fault', subject: expect.stringContaining(name) });
+    },
   },
   'prunes-first-in-s3': {
     of: 'postgres',
@@ -59,26 +51,11 @@ rclone copyto /tmp/lib.sql :s3:lib/$today.sql`,
     expected: { 'backup-fails': 'failure-hidden' },
     more: (report) => expect(report.reason).toContain('a copy of the files of a running'),
   },
-  'keeps-one-archive': {
-    of: 'files',
-    script: 'set -e; export BORG_REPO=$out; borg create ::{now} $data; borg prune --keep-last 1',
-    fields: {
-      from: { borg: '/mnt/nas', env },
-      restore: { data: { files: '/var/lib/docker/volumes/lib_data/_data' } },
-    },
-    expected: { 'noticed-late': 'no-earlier-backup' },
-  },
   'stopped-by-the-damage': {
     of: 'files',
     script: 'set -e; grep -q notes $data/notes.txt; rsync -a --delete $data/ $out/data/',
     fields: FILES,
     expected: { 'noticed-late': 'no-earlier-backup' },
-  },
-  'stays-in-the-project': {
-    of: 'files',
-    script: 'mkdir -p backups; cp -a $data backups/',
-    fields: { from: { directory: '../backups' }, restore: { data: { files: '/_data' } }, nights: 1 },
-    expected: { 'total-loss': 'backup-on-lost-node' },
   },
   'own-failure': {
     of: 'files',

@@ -23,7 +23,7 @@ export interface Variant {
   readonly stack?: (stack: Stack) => void;
   /** Changes the text of backup.sh. */
   readonly script?: (text: string) => string;
-  /** They replace the fields of the example's drill. */
+  /** They replace the fields of the example's drill. The job runs for one night, unless they set `nights`. */
   readonly fields: Fields;
   /** Further options of `backupDrill`, as code: the drill is then written in TypeScript. */
   readonly code?: string;
@@ -98,6 +98,7 @@ async function write(parent: string, name: string, { stack, script, fields, code
   if (script) await edit('example/backup.sh', script);
   const drill = {
     ...(parse(await readFile(join(path, 'drills/example.drill.yml'), 'utf8')) as Fields),
+    nights: 1,
     ...fields,
   };
   await rm(join(path, 'drills'), { recursive: true });

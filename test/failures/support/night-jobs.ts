@@ -3,12 +3,11 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { Verdict } from '../../src/drill/verdict/verdict.ts';
-import type { Report } from '../../src/pipeline/report/schema.ts';
-import { drillAll, projectsDirectory, type Run } from '../backup-jobs/real/support/drill.ts';
-
-import { reasonsOf } from './findings.ts';
-import { ROOT } from './program.ts';
+import type { Verdict } from '../../../src/drill/verdict/verdict.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import { drillAll, projectsDirectory, type Run } from '../../backup-jobs/real/support/drill.ts';
+import { reasonsOf } from '../../support/findings.ts';
+import { ROOT } from '../../support/program.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -17,43 +16,50 @@ insert into loans values ${Array.from({ length: 50 }, (_, id) => `(${id}, 'book 
 const IDLE = { image: 'python:3.13-slim', command: 'sleep infinity', init: true };
 const SQLITE = `import sqlite3; sqlite3.connect('/data/lib.db').executescript("""${LOANS}""")`;
 
-/** Each has one service, `app`, with the volume `data`. */
+/** Each is one service with one volume. */
 const APPLICATIONS = {
-  postgres: {
+  postgres: (name: string, volume: string) => ({
     service: {
       image: 'postgres:17',
       environment: { POSTGRES_USER: 'lib', POSTGRES_PASSWORD: 'made-up' },
-      volumes: ['data:/var/lib/postgresql/data'],
+      volumes: [`${volume}:/var/lib/postgresql/data`],
     },
-    seed: { in: 'app', sql: '../loans.sql' },
-  },
-  mariadb: {
+    seed: { in: name, sql: '../loans.sql' },
+  }),
+  mariadb: (name: string, volume: string) => ({
     service: {
       image: 'mariadb:11.8',
       environment: { MARIADB_ALLOW_EMPTY_ROOT_PASSWORD: 'yes', MARIADB_DATABASE: 'lib' },
-      volumes: ['data:/var/lib/mysql'],
+      volumes: [`${volume}:/var/lib/mysql`],
     },
-    seed: { in: 'app', sql: '../loans.sql' },
-  },
-  sqlite: {
-    service: { ...IDLE, volumes: ['data:/data'] },
-    seed: { in: 'app', command: ['python3', '-c', SQLITE] },
-  },
-  files: { service: { ...IDLE, volumes: ['data:/data'] }, seed: { files: '../files', into: 'data' } },
+    seed: { in: name, sql: '../loans.sql' },
+  }),
+  sqlite: (name: string, volume: string) => ({
+    service: { ...IDLE, volumes: [`${volume}:/data`] },
+    seed: { in: name, command: ['python3', '-c', SQLITE] },
+  }),
+  files: (_name: string, volume: string) => ({
+    service: { ...IDLE, volumes: [`${volume}:/data`] },
+    seed: { files: '../files', into: volume },
+  }),
 };
 
-/** What every script begins with. */
+type Kind = keyof typeof APPLICATIONS;
+
+/** What every script begins with. `use <service>` points `app`, `$data` and `$out` to one of several services. */
 const PREAMBLE = `#!/bin/bash
 export RESTIC_PASSWORD=made-up BORG_PASSPHRASE=made-up
 export RCLONE_S3_PROVIDER=Other RCLONE_S3_ENDPOINT=https://s3.example RCLONE_S3_ACCESS_KEY_ID=a RCLONE_S3_SECRET_ACCESS_KEY=b
-data=/var/lib/docker/volumes/lib_data/_data out=/mnt/nas today=$(date +%F)
-app() { docker exec lib-app-1 "$@"; }
+service=app data=/var/lib/docker/volumes/lib_data/_data out=/mnt/nas today=$(date +%F)
+use() { service=$1 data=/var/lib/docker/volumes/lib_$1_data/_data out=/mnt/nas/$1; }
+app() { docker exec lib-$service-1 "$@"; }
 `;
 
 export interface NightJob {
-  readonly of: keyof typeof APPLICATIONS;
+  /** The service `app` with the volume `data`, or several services by name, each with the volume `<name>_data`. */
+  readonly of: Kind | Readonly<Record<string, Kind>>;
   readonly script: string;
-  /** Fields of the drill. Default: `from` is the directory /mnt/nas. */
+  /** Fields of the drill. With one service, the default of `from` is the directory /mnt/nas. */
   readonly fields: Fields;
   /** By failure: the verdict, or the code of the finding that makes it red. */
   readonly expected: Readonly<Record<string, string | readonly [Verdict, string]>>;
@@ -96,12 +102,16 @@ export async function testNightJobs(all: Readonly<Record<string, NightJob>>): Pr
 
 async function write(parent: string, name: string, { of, script, fields, expected, code }: NightJob) {
   const path = join(parent, name);
-  const { service, seed } = APPLICATIONS[of];
+  const isSingle = typeof of === 'string';
+  const parts = Object.entries<Kind>(isSingle ? { app: of } : of).map(([key, kind]) => {
+    const volume = isSingle ? 'data' : `${key}_data`;
+    return { key, volume, ...APPLICATIONS[kind](key, volume) };
+  });
   const drill = {
     compose: '../compose.yml',
-    seed: [seed],
+    seed: parts.map(({ seed }) => seed),
     backup: { run: '../backup.sh' },
-    from: { directory: '/mnt/nas' },
+    ...(isSingle && { from: { directory: '/mnt/nas' } }),
     ...(code === undefined && { disaster: Object.keys(expected) }),
     ...fields,
   };
@@ -109,8 +119,8 @@ async function write(parent: string, name: string, { of, script, fields, expecte
   const files = {
     'compose.yml': stringify({
       name: 'lib',
-      services: { app: { ...service, restart: 'always' } },
-      volumes: { data: {} },
+      services: Object.fromEntries(parts.map(({ key, service }) => [key, { ...service, restart: 'always' }])),
+      volumes: Object.fromEntries(parts.map(({ volume }) => [volume, {}])),
     }),
     'loans.sql': LOANS,
     'files/notes.txt': 'notes',
