@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, inject, test } from 'vitest';
 import { stringify } from 'yaml';
-import { disasters, drill, methods, recoveries, stack } from 'swarm-drill';
-import { outcome } from '../support/control.ts';
+import { type Check, disasters, drill, methods, recoveries, stack } from 'swarm-drill';
+import { runCheck } from '../../src/drill/run-check.ts';
+import type { CheckResult } from '../../src/model/check.ts';
+import { outcome, resultOf } from '../support/control.ts';
 import { failedChecks } from '../support/scenario.ts';
 
 const home = await mkdtemp(join(tmpdir(), 'swarm-drill-replicas-'));
@@ -23,7 +25,10 @@ const app = await stack({ store: join(home, 'store.yml') });
 
 const WRITE = 'docker exec $(docker ps -q -f name=store_store) sh -c "echo a picture >/data/$0.jpg"';
 
-const rehearsal = ({ hasEach }: { readonly hasEach: boolean }) =>
+const FILL = 'cd /var/lib/docker/volumes && cp -a copy/_data/. "$0/_data" && docker volume rm copy';
+
+/** @param whileEmpty gets the results of the checks before the new replica has its files */
+const rehearsal = (whileEmpty: CheckResult[]) =>
   drill('one of two replicas is lost', {
     topology: { managers: 1, workers: 1 },
     objectives: {},
@@ -46,28 +51,32 @@ const rehearsal = ({ hasEach }: { readonly hasEach: boolean }) =>
       await recoveries.replaceLostNodes(survivors);
       const restored = app.on(survivors);
       await survivors.converged();
-      const node = survivors.nodes.find(({ name }) => name !== 'manager-1');
-      if (hasEach && node) {
-        const volume = restored.volume('data');
-        await data.restoreInto({ ...volume, node, name: 'copy' });
-        await node.exec([
-          'sh',
-          '-c',
-          'cd /var/lib/docker/volumes && cp -a copy/_data/. "$0/_data" && docker volume rm copy',
-          volume.name,
-        ]);
-      }
+      const node = survivors.node('worker-1');
+      await data.restoreInto({ ...restored.volume('data'), node, name: 'copy' });
       return restored;
     },
-    verify: ({ restored, baseline }) =>
-      restored.checks(baseline).filter(({ name }) => name.startsWith('data: ')),
+    verify({ restored, baseline }) {
+      const own = () => restored.checks(baseline).filter(({ name }) => name.startsWith('data: '));
+      const checkAndFill: Check = {
+        name: 'the empty replica was checked, and is filled',
+        required: true,
+        doesNotProve: 'anything',
+        covers: [],
+        async observe() {
+          for (const check of own()) whileEmpty.push(await runCheck(check));
+          await restored.swarm.node('worker-1').exec(['sh', '-c', FILL, restored.volume('data').name]);
+          return { compared: 1, differences: [] };
+        },
+      };
+      return [checkAndFill, ...own()];
+    },
   }).plan;
 
-test.for([false, true])("the replica on the new node has the lost one's files: %s", async (hasEach) => {
-  const report = await outcome(() => rehearsal({ hasEach }));
-  expect(
-    report.checks.map(({ name }) => name),
-    report.reason,
-  ).toContain('data: files of worker-1 match');
-  expect(failedChecks(report)).toEqual(hasEach ? [] : ['data: files of worker-1 match']);
+test("the replica on the new node fails until it has the lost one's files", async () => {
+  const whileEmpty: CheckResult[] = [];
+  const report = await outcome(() => rehearsal(whileEmpty));
+  const check = 'data: files of worker-1 match';
+  expect(resultOf(report, check).result, report.reason).toBe('pass');
+  expect(failedChecks(report)).toEqual([]);
+  expect(whileEmpty.filter(({ result }) => result === 'fail').map(({ name }) => name)).toEqual([check]);
 });

@@ -1,81 +1,65 @@
-// Backups and recoveries of volumes that end with success and bring nothing back.
+// Data that a backup of named volumes misses, and a restored volume that its service can't write. One swarm for all tests.
 import { expect, test } from 'vitest';
-import { operator, type Kept, type Swarm } from 'swarm-drill';
-import anonymousVolume from '../../drills/anonymous-volume.drill.ts';
-import volumeName from '../../drills/volume-name.drill.ts';
-import { Notes, notes } from '../../fixtures/notes/notes.ts';
-import { MISTYPED_PATH, NOTES_DIRECTORY } from '../../fixtures/notes/variants.ts';
-import { dataInVolumes } from '../../src/pipeline/verify/baseline/checks.ts';
-import type { Volume } from '../../src/lab/containers/volume.ts';
-import { volumeArchive } from '../../src/pipeline/backup/methods/volume/volume-archive.ts';
-import { expectFinding } from '../support/expected-finding.ts';
-import { failedChecks, findingsOf, naive } from '../support/scenario.ts';
+import { baselines, checks } from '../../src/index.ts';
+import { requireFilledVolume } from '../../src/lab/containers/volume.ts';
+import { useSwarm } from '../support/swarm-lab.ts';
 
-const LOST = ['sentinel from before the backup present', 'notes match'];
-const running = (swarm: Swarm) => ({ swarm, pad: new Notes(swarm), app: new Notes(swarm) });
+const SERVICES = {
+  unnamed: ['--mount', 'type=volume,target=/data'],
+  mistyped: ['--mount', 'type=volume,source=notes,target=/srv/note'],
+  user: ['--mount', 'type=volume,source=own,target=/data', '--user', '1000:1000'],
+};
 
-test('restores into a volume of the short name, next to the one that the service uses', async () => {
-  const report = await naive(volumeName, {
-    async restore({ site, kept }) {
-      const swarm = (await kept['state']?.restoreInto(site)) as Swarm;
-      const files = kept['files'] as Kept<Volume, void>;
-      await notes.restoreInto(swarm, {
-        files: { restoreInto: (volume) => files.restoreInto({ ...volume, name: 'notes' }) },
-      });
-      return running(swarm);
-    },
-  });
-  expect(failedChecks(report)).toEqual(expect.arrayContaining([...LOST, 'inventory matches']));
-  expectFinding(findingsOf(report, 'inventory matches'), {
-    code: 'inventory-object-unexpected',
-    subject: 'notes on manager-1',
-    params: { kind: 'volumes' },
-  });
+const lab = useSwarm('scenarios-volumes', { managers: 1, workers: 0 }, async (swarm) => {
+  for (const [name, options] of Object.entries(SERVICES))
+    await swarm
+      .node('manager-1')
+      .exec([
+        ...['docker', 'service', 'create', '--detach', '--no-resolve-image', '--name', name, ...options],
+        ...['--endpoint-mode', 'dnsrr', '--stop-grace-period', '1s', swarm.imageOf('tools'), 'sleep', '3600'],
+      ]);
+  await swarm.converged();
 });
 
-test('scales a service up that had its data in a volume without a name', async () => {
-  const report = await naive(anonymousVolume, {
-    async restore({ survivors }) {
-      const swarm = survivors as Swarm;
-      await operator.scaleService(swarm, new Notes(swarm).service, 1);
-      await swarm.converged();
-      return running(swarm);
-    },
-  });
-  expect(failedChecks(report)).toEqual(expect.arrayContaining([...LOST, 'data in named volumes']));
-  expect(findingsOf(report, 'data in named volumes')).toMatchObject([
-    {
-      code: 'data-in-anonymous-volume',
-      subject: 'notes_pad.1',
-      params: { path: NOTES_DIRECTORY, entries: 1 },
-    },
-  ]);
-});
-
-test('mounts a volume at a mistyped path, and archives that', async () => {
-  let found: unknown;
-  const report = await naive(anonymousVolume, {
-    async seed({ swarm, seed, size }) {
-      const pad = await notes.deploy(swarm, { seed, size, changes: MISTYPED_PATH });
-      return { app: pad, pad };
-    },
-    async backup({ swarm, vault }) {
-      found = await dataInVolumes(swarm).observe();
-      const volume = { swarm, node: swarm.node('manager-1'), name: notes.volumeName };
-      return { files: await vault.keep(volumeArchive(), volume) };
-    },
-  });
-  expect(found).toMatchObject({
+test('finds data in a volume without a name, and beside a volume at a mistyped path', async () => {
+  const { swarm } = lab;
+  expect(await checks.dataInVolumes(swarm).observe()).toMatchObject({ compared: 3, differences: [] });
+  await swarm.execInTask('unnamed', ['sh', '-c', 'echo a >/data/notes.txt']);
+  await swarm.execInTask('mistyped', ['sh', '-c', 'mkdir /srv/notes; echo a >/srv/notes/notes.txt']);
+  expect(await checks.dataInVolumes(swarm).observe()).toMatchObject({
     reasons: [
       {
         code: 'data-outside-volumes',
-        subject: 'notes_pad.1',
+        subject: 'mistyped.1',
         params: { paths: ['/srv/notes/notes.txt'], more: 0 },
       },
+      { code: 'data-in-anonymous-volume', subject: 'unnamed.1', params: { path: '/data', entries: 1 } },
     ],
   });
-  expect(report).toMatchObject({
-    verdict: 'not-recovered',
-    failure: { phase: 'backup', reason: expect.stringContaining('nothing to back up, it is empty') },
+});
+
+test('refuses to back up the volume at the mistyped path', async () => {
+  const { swarm } = lab;
+  await expect(
+    requireFilledVolume({ swarm, node: swarm.node('manager-1'), name: 'notes' }),
+  ).rejects.toMatchObject({
+    blame: 'finding',
+    message: expect.stringContaining('nothing to back up, it is empty') as string,
+  });
+});
+
+test('finds that the directory of a volume has gone to root', async () => {
+  const { swarm } = lab;
+  const giveTo = (owner: string) =>
+    swarm.node('manager-1').exec(['chown', owner, '/var/lib/docker/volumes/own/_data']);
+  await giveTo('1000:1000');
+  const baseline = await baselines.mountedVolumes(swarm);
+  await giveTo('0:0');
+  const subject = 'user.1: /data';
+  expect(await checks.mountedVolumesMatch(swarm, baseline).observe()).toMatchObject({
+    reasons: [
+      { code: 'mounted-volume-owner-changed', subject, params: { before: '1000:1000', now: '0:0' } },
+      { code: 'mounted-volume-root-unwritable', subject },
+    ],
   });
 });
