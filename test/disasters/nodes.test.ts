@@ -34,17 +34,6 @@ test('stops nodes, and starts them', async () => {
   expect(outage.survivors.node('worker-1')).toBe(swarm.node('worker-1'));
 });
 
-test('kills nodes, and starts them', async () => {
-  const { swarm } = lab;
-  const outage = await disasters.killNodes(swarm, ['worker-1', 'worker-2']);
-  expect(changesOf(outage.proof)).toEqual([
-    'container of worker-1: running to exited',
-    'container of worker-2: running to exited',
-  ]);
-  await outage.undo();
-  await swarm.ready();
-});
-
 test('freezes nodes with their tasks, and lets them continue', async () => {
   const { swarm } = lab;
   const outage = await disasters.freezeNodes(swarm, swarm.node('worker-1'));
@@ -165,9 +154,13 @@ test.for([
   await write();
 });
 
-test('keeps a limited disk over a restart', async () => {
+test('kills nodes, and starts them with their limited disks', async () => {
   const { swarm } = lab;
   const outage = await disasters.killNodes(swarm, ['worker-1', 'worker-2']);
+  expect(changesOf(outage.proof)).toEqual([
+    'container of worker-1: running to exited',
+    'container of worker-2: running to exited',
+  ]);
   await outage.undo();
   await swarm.ready();
   await swarm.node('worker-1').exec(['cat', '/var/lib/docker/swarm/drill-test']);

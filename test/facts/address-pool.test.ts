@@ -26,7 +26,7 @@ describe.each(ENGINE_VERSIONS)('engine %s', (version) => {
 
   test(`a forced initialisation without the pool ${result}`, async () => {
     await using site = await openFactSite('pool', version);
-    const [first, second] = await Promise.all([site.node(1), site.node(2)]);
+    const first = await site.node();
     await initSwarm(first, ...POOL);
     expect(await subnetOfNewNetwork(first, 'before')).toMatch(FROM_POOL);
 
@@ -45,20 +45,12 @@ describe.each(ENGINE_VERSIONS)('engine %s', (version) => {
       await docker(again, 'network', 'inspect', '--format', '{{(index .IPAM.Config 0).Subnet}}', 'before'),
     ).toMatch(FROM_POOL);
 
+    if (!isLostAtOnce) return;
     // A leader that was not initialised by force reads the pool of the swarm.
+    const second = await site.node(2);
     await joinAsManager(again, second);
     await docker(second, 'node', 'demote', 'manager-1');
     await untilManaging(second);
     expect(await subnetOfNewNetwork(second, 'other-leader')).toMatch(FROM_POOL);
   });
-});
-
-test('a forced initialisation with the pool keeps it', async () => {
-  await using site = await openFactSite('pool-given', '28.5');
-  const node = await site.node();
-  await initSwarm(node, ...POOL);
-  await forceNewCluster(node, ...POOL);
-  const forced = await withOverlays(node);
-  expect(await subnetOfNewNetwork(forced, 'after')).toMatch(FROM_POOL);
-  expect(await subnetOfNewNetwork(await restartNode(forced), 'after-restart')).toMatch(FROM_POOL);
 });

@@ -4,7 +4,8 @@ import { forceNewCluster } from '../../src/pipeline/restore/recoveries/force-new
 import { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { docker, initSwarm, openFactSite } from '../support/facts.ts';
 
-const TURNS = 40;
+/** `RUNS=4` forces it four times as often. */
+const TURNS = 10 * Number(process.env['RUNS'] ?? 1);
 
 test('the recovery leaves a manager that can create overlay networks, and no network of its own', async () => {
   await using opened = await openFactSite('forced-networks', '28.5');

@@ -1,7 +1,7 @@
 // Lets the certificate of a node expire, with a root certificate of our own: nothing waits for 90 days.
 import type { Node } from '../../src/lab/swarm/node/node.ts';
 
-export const NODE_CERTIFICATE = '/var/lib/docker/swarm/certificates/swarm-node.crt';
+const NODE_CERTIFICATE = '/var/lib/docker/swarm/certificates/swarm-node.crt';
 
 const CREATE_ROOT =
   'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj /CN=swarm-ca -keyout /root/ca.key -out /root/ca.pem';
