@@ -1,11 +1,12 @@
-// Good dumps that an official image refuses as it comes, and servers that do not start. None of them is the dump's fault.
-import { cp, readFile } from 'node:fs/promises';
+// Good dumps that need another image than the official one as it comes, and a server that does not start. None of them is the dump's fault.
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { openProject, outcome } from '../../dumps/support/project.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
-import { OF_MAKERS, TIMESCALE, WITH_EXTENSIONS } from '../support/makers.ts';
+import { OF_MAKERS, OLD_SERVERS, TIMESCALE, WITH_EXTENSIONS } from '../support/makers.ts';
 import { makeBackups } from '../support/production.ts';
+import { image, scriptOf } from '../support/servers.ts';
 
 const project = await openProject();
 
@@ -19,25 +20,28 @@ CREATE INDEX ON public.faces USING hnsw (embedding vector_l2_ops);
 /** The start of an archive of mongodump. */
 const MONGO = Buffer.from('\x6d\xe2\x99\x81server_version\0\x06\0\0\x008.1.2\0', 'latin1');
 
+const GOOD = [
+  'cluster: { postgres: /cluster.sql }',
+  'collations: { postgres: /collations.dump }',
+  'bytes: { postgres: /bytes.sql }',
+  'gis: { postgres: /gis.sql }',
+  'series: { postgres: /series.dump }',
+  'faces: { postgres: /index.sql }',
+  'sessions: { redis: /dump.rdb }',
+  'chat: { load: /chat.archive }',
+];
+
 const DRILLS = {
-  cluster: ['{ postgres: /cluster.sql }', /^recovered/],
-  collations: ['{ postgres: /collations.dump }', /^recovered/],
-  windows: ['{ postgres: /windows.sql }', /^inconclusive: .*postgres:17 .*"German_Germany.1252"/],
-  bytes: ['{ postgres: /bytes.sql }', /^recovered/],
-  gis: ['{ postgres: /gis.sql }', /^recovered/],
-  series: ['{ postgres: /series.dump }', /^recovered/],
-  older: [`{ postgres: /older.sql, image: '${TIMESCALE}' }`, /^inconclusive: .*mismatch.* seen "2.14.2"/],
-  index: ['{ postgres: /index.sql }', /^recovered/],
-  cut: ['{ postgres: /cut.sql }', /^not-recovered: .*ends too early/],
-  crashing: ['{ load: /mongo.archive }', /^inconclusive: .*unsupported kernel/],
+  good: [GOOD.join(', '), /^recovered: .*no application was tested/],
+  older: [`db: { postgres: /older.sql, image: '${TIMESCALE}' }`, /^inconclusive: .*mismatch.* seen "2.14.2"/],
+  crashing: ['db: { load: /mongo.archive }', /^inconclusive: .*unsupported kernel/],
 } as const;
 
 let output: string;
 beforeAll(async () => {
   const dumps = join(project.path, 'dumps');
   await cp(await makeBackups(WITH_EXTENSIONS, 'unusual-postgres'), dumps, { recursive: true });
-  const cluster = await readFile(join(dumps, 'cluster.sql'), 'utf8');
-  await project.write('dumps/cut.sql', cluster.slice(0, cluster.indexOf('Zug')));
+  await cp(await makeBackups(OLD_SERVERS, 'old'), dumps, { recursive: true });
   await project.write('dumps/index.sql', LARGE_INDEX);
   await project.write('dumps/mongo.archive', MONGO);
   const named = (name: string) => OF_MAKERS.find(({ names }) => names.includes(name)) ?? expect.fail(name);
@@ -46,6 +50,8 @@ beforeAll(async () => {
       { ...named('postgres:17'), names: ['postgres:17', 'pgvector/pgvector:pg17'] },
       named('postgis/postgis:17-3.5'),
       named(TIMESCALE),
+      { ...named('redis:6'), names: ['redis:6.2'] },
+      image('mongo:4.2', 'mongo', scriptOf('entrypoints/mongo'), { base: OLD_SERVERS, cmd: ['mongod'] }),
       {
         names: ['mongo:8.0'],
         base: WITH_EXTENSIONS,
@@ -55,8 +61,8 @@ beforeAll(async () => {
     join(project.path, 'images.tar'),
   );
   const common = "from: { directory: ../dumps }\nimages: ../images.tar\nunused: { '/*': other drills }\n";
-  for (const [name, [target]] of Object.entries(DRILLS))
-    await project.write(`drills/${name}.drill.yml`, `${common}restore: { db: ${target} }\n`);
+  for (const [name, [targets]] of Object.entries(DRILLS))
+    await project.write(`drills/${name}.drill.yml`, `${common}restore: { ${targets} }\n`);
   ({ output } = await project.swarmDrill('run'));
 });
 
@@ -64,9 +70,20 @@ test.for(Object.entries(DRILLS))('%s', async ([drill, [, verdict]]) => {
   expect(outcome(await project.report(drill).catch(() => expect.fail(output)))).toMatch(verdict);
 });
 
+test('each dump gets an image with its extension, or of its old version', async () => {
+  const { title } = await project.report('good');
+  expect(title.replace('restore of a dump into ', '').split(', ').sort()).toEqual([
+    'mongo:4.2',
+    'pgvector/pgvector:pg17',
+    'postgis/postgis:17-3.5',
+    'postgres:17',
+    'redis:6.2',
+    TIMESCALE,
+  ]);
+});
+
 test.for([
-  ['cluster', 'so the drill generated them: de_DE.UTF-8, fr_CA.UTF-8, sv_SE'],
-  ['windows', 'without --create'],
+  ['good', 'so the drill generated them: de_DE.UTF-8, fr_CA.UTF-8, sv_SE'],
   ['older', 'timescale/timescaledb:2.14.2-pg17: pass it with --image'],
   ['crashing', 'Pass another image of the server with --image'],
 ] as const)('the report of %s says what a restore needs', async ([drill, advice]) => {

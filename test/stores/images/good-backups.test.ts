@@ -1,4 +1,4 @@
-// Good backups, in images that start as their makers start them: each is recovered.
+// Good backups, in images that start as their makers start them: all are recovered, in a project or in a stack.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -40,7 +40,7 @@ const blog = {
 const ACCOUNT = { MYSQL_DATABASE: 'blog', MYSQL_USER: 'blog', MYSQL_PASSWORD: 'tulip' };
 const idle = { image: 'postgres:17', init: true, entrypoint: ['sleep', 'infinity'] };
 
-const PROJECTS = {
+const IN_PROJECT = {
   'random-root': {
     ...blog,
     db: {
@@ -51,7 +51,11 @@ const PROJECTS = {
     others: {
       app: {
         ...idle,
-        environment: { WORDPRESS_DB_HOST: 'db', WORDPRESS_DB_USER: 'blog', WORDPRESS_DB_PASSWORD: 'tulip' },
+        environment: {
+          WORDPRESS_DB_HOST: 'random-root',
+          WORDPRESS_DB_USER: 'blog',
+          WORDPRESS_DB_PASSWORD: 'tulip',
+        },
       },
     },
   },
@@ -67,7 +71,8 @@ const PROJECTS = {
   },
   'bitnami-mariadb': {
     ...blog,
-    backup: { 'blog.sql': dumpOfBlog() },
+    backup: { 'posts.sql': dumpOfBlog() },
+    restore: { db: { mariadb: '/posts.sql' } },
     db: {
       image: 'bitnami/mariadb:11.8',
       environment: {
@@ -76,7 +81,7 @@ const PROJECTS = {
         MARIADB_DATABASE: 'blog',
         MYSQL_HOST: 'elsewhere',
       },
-      volumes: ['./db:/bitnami/mariadb'],
+      volumes: ['./mariadb:/bitnami/mariadb'],
     },
   },
   'other-user': {
@@ -87,12 +92,6 @@ const PROJECTS = {
       user: '1000:1000',
       volumes: [`./db:${DATA}`, '/etc/timezone:/etc/timezone:ro'],
     },
-  },
-  'mounted-host': {
-    ...photos,
-    isStack: true,
-    db: { ...official, image: 'postgres:17', user: 'postgres', volumes: [`/srv/photos/db:${DATA}`] },
-    others: { metrics: { ...idle, volumes: ['/:/host:ro,rslave'] } },
   },
   alpine: { ...photos, db: { ...official, image: 'postgres:17-alpine' } },
   immich: {
@@ -113,14 +112,14 @@ const PROJECTS = {
         POSTGRESQL_DATABASE: 'photos',
         POSTGRESQL_POSTGRES_PASSWORD: 'rose',
       },
-      volumes: ['./db:/bitnami/postgresql'],
+      volumes: ['./photos:/bitnami/postgresql'],
     },
   },
   'bitnami-application': {
     db: {
       image: 'bitnami/postgresql:17',
       environment: { POSTGRESQL_USERNAME: 'shop', POSTGRESQL_PASSWORD: 'tulip', POSTGRESQL_DATABASE: 'shop' },
-      volumes: ['./db:/bitnami/postgresql'],
+      volumes: ['./shop:/bitnami/postgresql'],
     },
     backup: { 'shop.sql': dumpOfShop() },
     restore: { db: { postgres: '/shop.sql' } },
@@ -156,11 +155,20 @@ const PROJECTS = {
       { sql: 'select count(*) from places where ST_DWithin(spot, ST_Point(1, 50), 20000)', 'at-least': 3 },
     ],
   },
+} satisfies Record<string, OneService>;
+
+const IN_STACK = {
+  'mounted-host': {
+    ...photos,
+    isStack: true,
+    db: { ...official, image: 'postgres:17', user: 'postgres', volumes: [`/srv/photos/db:${DATA}`] },
+    others: { metrics: { ...idle, volumes: ['/:/host:ro,rslave'] } },
+  },
   'redis-6': {
     db: { image: 'redis:6', command: 'redis-server --appendonly yes', volumes: ['data:/data'] },
     backup: { 'dump.rdb': await readFile(join(ofOld, 'dump.rdb')) },
     restore: { db: { redis: '/dump.rdb' } },
-    expect: [{ count: '*', in: 'db', equals: 50 }],
+    expect: [{ count: '*', equals: 50 }],
   },
   'mongo-4': {
     db: {
@@ -170,13 +178,13 @@ const PROJECTS = {
     },
     backup: { 'chat.archive': await readFile(join(ofOld, 'chat.archive')) },
     restore: { db: { load: '/chat.archive' } },
-    expect: [{ count: 'chat.messages', in: 'db', equals: 80 }],
+    expect: [{ count: 'chat.messages', equals: 80 }],
   },
 } satisfies Record<string, OneService>;
 
-const reports = await drillEach(PROJECTS);
+const reports = await drillEach({ project: IN_PROJECT, stack: IN_STACK });
 
-test.for(Object.keys(reports) as (keyof typeof PROJECTS)[])('%s', (name) => {
+test.for(['project', 'stack'] as const)('the servers of the %s are recovered', (name) => {
   const { checks } = reports[name];
   expect(outcome(reports[name])).toMatch(/^recovered/);
   expect(checks.filter(({ detail }) => detail.includes('the drill cannot'))).toEqual([]);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { dumpOfBlog, outcome } from '../../compose/support/projects.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { OLD_SERVERS, WITH_EXTENSIONS } from '../support/makers.ts';
 import { drillEach, type OneService } from '../support/one-service.ts';
 import { makeBackups } from '../support/production.ts';
@@ -38,7 +39,7 @@ const redis = {
   db: { image: 'redis:6', volumes: ['data:/data'] },
   backup: { 'dump.rdb': await readFile(join(ofOld, 'dump.rdb')) },
   restore: { db: { redis: '/dump.rdb' } },
-  expect: [{ count: '*', in: 'db', equals: 50 }],
+  expect: [{ count: '*', equals: 50 }],
 };
 
 /** Its index needs a collation that only its application has. */
@@ -53,13 +54,23 @@ const { stdout: songs } = await execa('python3', ['-c', WITH_COLLATION], {
   stripFinalNewline: false,
 });
 
-const PROJECTS = {
+/** The drill goes on after these. */
+const UNCOUNTED = {
   'postgres-count': {
     ...photos,
     backup: {
       'photos.sql': `${PHOTOS}ALTER FUNCTION pg_catalog.json_build_array(VARIADIC "any") RENAME TO gone;\n`,
     },
   },
+  'mariadb-count': {
+    ...blog,
+    backup: { 'blog.sql': dumpOfBlog().replace('-- Dump completed', 'SET GLOBAL max_join_size = 1;\n$&') },
+  },
+  'redis-count': { ...redis, db: { ...redis.db, command: 'redis-server --rename-command INFO gone' } },
+} satisfies Record<string, OneService>;
+
+/** Each of these ends its drill. */
+const REFUSING = {
   'postgres-rights': {
     ...photos,
     db: {
@@ -73,17 +84,12 @@ const PROJECTS = {
     },
   },
   'postgres-start': { ...photos, db: { ...photos.db, environment: {} } },
-  'mariadb-count': {
-    ...blog,
-    backup: { 'blog.sql': dumpOfBlog().replace('-- Dump completed', 'SET GLOBAL max_join_size = 1;\n$&') },
-  },
   'mariadb-login': {
     ...blog,
     db: { ...blog.db, volumes: [...blog.db.volumes, './first.sql:/docker-entrypoint-initdb.d/first.sql:ro'] },
     files: { 'first.sql': "ALTER USER root@localhost IDENTIFIED BY 'nobody knows it';" },
     restore: { ...blog.restore, './first.sql': { project: 'a script' } },
   },
-  'redis-count': { ...redis, db: { ...redis.db, command: 'redis-server --rename-command INFO gone' } },
   'mongo-shell': {
     db: {
       image: 'mongo:4.2',
@@ -97,33 +103,47 @@ const PROJECTS = {
     },
     backup: { 'chat.archive': await readFile(join(ofOld, 'chat.archive')) },
     restore: { db: { load: '/chat.archive' } },
-    expect: [{ count: 'chat.messages', in: 'db', equals: 80 }],
+    expect: [{ count: 'chat.messages', equals: 80 }],
   },
   sqlite: {
     db: { image: 'postgres:17', init: true, entrypoint: ['sleep', 'infinity'] },
     backup: { 'songs.db': Buffer.from(songs) },
     restore: { db: { sqlite: '/songs.db', at: '/music/songs.db' } },
-    expect: [{ command: 'test -s /music/songs.db', in: 'db' }],
+    expect: [{ command: 'test -s /music/songs.db' }],
   },
 } satisfies Record<string, OneService>;
 
-const SAID: Readonly<Record<keyof typeof PROJECTS, RegExp>> = {
-  'postgres-count': /the drill cannot count the rows: .*json_build_array/,
+const SAID: Readonly<Record<keyof typeof REFUSING, RegExp>> = {
   'postgres-rights': /the drill cannot load the dump as database user app: .*POSTGRESQL_POSTGRES_PASSWORD/,
   'postgres-start': /failed to start before any data was loaded: .*a password is needed/,
-  'mariadb-count': /the drill cannot count the rows: .*ERROR 1104/,
   'mariadb-login': /the drill cannot sign in: .*ERROR 1045.*MARIADB_ROOT_PASSWORD/,
-  'redis-count': /the drill cannot count the keys: .*unknown command/,
   'mongo-shell': /the drill cannot prepare the restore/,
   sqlite:
     /the drill cannot check the database: .*no such collation.*use `files` instead of `sqlite` to restore the directory/,
 };
 
-const reports = await drillEach(PROJECTS);
+const reports = await drillEach<string>({
+  uncounted: UNCOUNTED,
+  ...Object.fromEntries(Object.entries(REFUSING).map(([name, db]) => [name, { db }])),
+});
 
-test.for(Object.keys(reports) as (keyof typeof PROJECTS)[])('%s', (name) => {
-  const said = `${outcome(reports[name])} ${reports[name].failure?.hint}`;
+test.for(Object.entries(SAID))('%s', ([name, cause]) => {
+  const report = reports[name] as Report;
+  const said = `${outcome(report)} ${report.failure?.hint}`;
   expect(said).toMatch(/^inconclusive/);
-  expect(said).toMatch(SAID[name]);
+  expect(said).toMatch(cause);
+  expect(said).not.toContain('passwordFile');
+});
+
+test.for([
+  ['postgres-count', /the drill cannot count the rows: .*json_build_array/],
+  ['mariadb-count', /the drill cannot count the rows: .*ERROR 1104/],
+  ['redis-count', /the drill cannot count the keys: .*unknown command/],
+] as const)('%s', ([, cause]) => {
+  const report = reports['uncounted'] as Report;
+  expect(outcome(report)).toMatch(/^inconclusive/);
+  const open = report.checks.filter(({ required, result }) => required && result === 'unproven');
+  const said = open.map(({ detail }) => detail).join('\n');
+  expect(said).toMatch(cause);
   expect(said).not.toContain('passwordFile');
 });

@@ -1,12 +1,11 @@
 // MariaDB and MySQL, restored as files: their checker finds a damaged page that no expectation reads.
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { mariadbImage, mysqlImage } from '../../../src/lab/image/recipes.ts';
-import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
-import { runDrills } from '../../own-backup/support/drills.ts';
+import { objectionsOf, runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { makeBackups } from '../support/production.ts';
-import { outcome, storeNight, writeStack } from '../support/project.ts';
+import { storeNight, writeStack } from '../support/project.ts';
 import { expectVerdict, faultsOf } from '../../support/expected-finding.ts';
 
 const SERVERS = [
@@ -14,7 +13,17 @@ const SERVERS = [
   { name: 'mysql', image: 'mysql:8.4', base: mysqlImage },
 ];
 
-async function drill(state: 'intact' | 'damaged', expectations: BackupDrillInput['expect']): Promise<Report> {
+/** Each is a service of the drill. */
+const COPIES = ['intact', 'damaged'].flatMap((state) =>
+  SERVERS.map(({ name, image }) => ({
+    service: `${state}-${name}`,
+    image,
+    files: `/${name}/${state}-*.tar.gz`,
+  })),
+);
+
+let report: Report;
+beforeAll(async () => {
   await using shop = await Shop.open();
   await shop.write('deploy/password', 'unused');
   await shop.writeImages(...SERVERS.map(({ image, base }) => ({ names: [image], base })));
@@ -26,39 +35,32 @@ async function drill(state: 'intact' | 'damaged', expectations: BackupDrillInput
       0,
     );
   const environment = { MYSQL_ROOT_PASSWORD: 'tulip-secret-5', MYSQL_DATABASE: 'shop' };
-  const services = SERVERS.map(
-    ({ name, image }) => [name, { image, environment, volumes: [`${name}-data:/var/lib/mysql`] }] as const,
+  const services = COPIES.map(
+    ({ service, image }) =>
+      [service, { image, environment, volumes: [`${service}-data:/var/lib/mysql`] }] as const,
   );
   await writeStack(shop, 'shop', Object.fromEntries(services));
   const file = await shop.writeDrill('shop', {
     from: { directory: '../copies' },
-    unused: { '/*/*.tar.gz': 'the other drill restores it' },
-    restore: Object.fromEntries(
-      SERVERS.map(({ name }) => [`${name}-data`, { files: `/${name}/${state}-*.tar.gz` }]),
-    ),
-    expect: expectations,
+    restore: Object.fromEntries(COPIES.map(({ service, files }) => [`${service}-data`, { files }])),
+    expect: [],
   });
-  return (await runDrills({ shop: file })).shop;
-}
-
-const integrityOf = ({ checks }: Report): Report['checks'] =>
-  checks.filter(({ kind }) => kind === 'database-intact');
-
-test('intact files pass', async () => {
-  const report = await drill(
-    'intact',
-    SERVERS.map(({ name }) => ({ in: name, sql: 'select count(*) from customers', 'at-least': 1 })),
-  );
-  expect(integrityOf(report)).toMatchObject(SERVERS.map(() => ({ result: 'pass', compared: 2 })));
-  expect(outcome(report)).toMatch(/^recovered/);
+  ({ shop: report } = await runDrills({ shop: file }));
 });
 
-test('only the table with the damaged page is named', async () => {
-  const report = await drill('damaged', []);
-  expect(integrityOf(report).map(faultsOf)).toMatchObject(
-    SERVERS.map(({ name }) => [{ subject: `${name}-data`, params: { table: 'orders' } }]),
+const integrityOf = (state: string): Report['checks'] =>
+  report.checks.filter(({ kind, subject }) => kind === 'database-intact' && subject?.startsWith(state));
+
+test('intact files pass', () => {
+  expect(integrityOf('intact')).toMatchObject(SERVERS.map(() => ({ result: 'pass', compared: 2 })));
+  expect(objectionsOf(report).filter(({ subject }) => subject?.startsWith('intact'))).toEqual([]);
+});
+
+test('only the table with the damaged page is named', () => {
+  expect(integrityOf('damaged').map(faultsOf)).toMatchObject(
+    SERVERS.map(({ name }) => [{ subject: `damaged-${name}-data`, params: { table: 'orders' } }]),
   );
   // Which damage the checker reports depends on the server.
   const cause = expectVerdict(report, 'not-recovered', { params: { table: 'orders' } });
-  expect(integrityOf(report).flatMap(faultsOf)).toContainEqual(cause);
+  expect(integrityOf('damaged').flatMap(faultsOf)).toContainEqual(cause);
 });

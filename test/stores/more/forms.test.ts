@@ -1,10 +1,12 @@
-// The other usual backups of real data stores, and other ways to run their servers.
+// The other usual backups of real data stores, and other ways to run their servers, in a project of docker compose.
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
+import { IN_THE_SAFE } from '../../own-backup/support/shop.ts';
 import {
   backupsOfStores,
   initDrill,
@@ -18,7 +20,7 @@ import {
 const shop = await openProject();
 afterAll(() => shop[Symbol.asyncDispose]());
 
-const { mongo, couchdb } = SERVICES;
+const { mongo, couchdb, etcd } = SERVICES;
 const seeded = { ...mongo, volumes: ['seeded:/data/db', './seed:/docker-entrypoint-initdb.d:ro'] };
 
 /** By the name of the service: how it runs, its backup, where a job has put that, and what comes back. */
@@ -51,17 +53,14 @@ const FORMS = {
   couchdb: [couchdb, 'notes.txt.gz', 'couchdb/notes.txt.gz', '1,200 documents'],
 } as const;
 
-let reports: Readonly<Record<'forms' | 'project', Report>>;
+let report: Report;
 beforeAll(async () => {
   const backups = await backupsOfStores();
   await shop.write('deploy/seed/orders.js', 'db.getSiblingDB("shop").orders.insertOne({ n: 1 });');
   for (const [, from, to] of Object.values(FORMS))
     await cp(join(backups, 'forms', from), join(shop.path, 'backup', to), { recursive: true });
-  await writeStack(
-    shop,
-    'forms',
-    Object.fromEntries(Object.entries(FORMS).map(([name, [service]]) => [name, service])),
-  );
+  const services = Object.fromEntries(Object.entries(FORMS).map(([name, [service]]) => [name, service]));
+  await writeStack(shop, 'forms', services);
   const expected = [
     { count: 'shop.orders', in: 'seeded', equals: 6000 },
     { count: 'photos', in: 'bucket', equals: 30 },
@@ -72,34 +71,36 @@ beforeAll(async () => {
       in: 'folder',
       equals: 3,
     },
+    { count: 'shop.*', in: 'packed', equals: 6050 },
   ];
-  const forms = await initDrill(shop, 'forms', 'backup', { expect: expected });
+  const proposed = (await initDrill(shop, 'forms', 'backup')).fields as Partial<BackupDrillInput>;
 
-  await writeStack(shop, 'project', { mongo, minio: SERVICES.minio, etcd: SERVICES.etcd });
-  await cp(join(backups, 'whole'), join(shop.path, 'packed'), { recursive: true });
-  await execa('tar', ['-czf', 'packed/mongo.tar.gz', '-C', join(backups, 'forms'), 'mongo-folder'], {
+  const packed = { ...mongo, volumes: ['packed:/data/db'] };
+  await writeStack(shop, 'forms', { ...services, packed, etcd });
+  await cp(join(backups, 'whole/etcd.db'), join(shop.path, 'backup/etcd.db'));
+  await execa('tar', ['-czf', 'backup/packed.tar.gz', '-C', join(backups, 'forms'), 'mongo-folder'], {
     cwd: shop.path,
   });
-  const project = await shop.writeDrill('project', {
+  const file = await shop.writeDrill('forms', {
+    ...proposed,
     stack: undefined,
-    compose: '../deploy/project.yml',
-    from: { directory: '../packed' },
-    restore: { mongo: { load: '/mongo.tar.gz' }, minio: { load: '/minio' }, etcd: { load: '/etcd.db' } },
-    expect: [{ count: 'shop.*', in: 'mongo', equals: 6050 }],
+    compose: { forms: '../deploy/forms.yml' },
+    images: '../images.tar',
+    copies: IN_THE_SAFE,
+    restore: { ...proposed.restore, packed: { load: '/packed.tar.gz' }, etcd: { load: '/etcd.db' } },
+    expect: expected,
   });
-  reports = await runDrills({ forms: forms.file, project });
+  ({ forms: report } = await runDrills({ forms: file }));
 });
 
-test('all recover with the entries that init proposes', () => {
-  expect(outcome(reports.forms)).toMatch(/^recovered/);
+test('all recover, with the entries that init proposes', () => {
+  expect(outcome(report)).toMatch(/^recovered/);
 });
 
-test.each(Object.entries(FORMS).map(([name, form]) => [name, form[3]]))('%s has %s', (name, amount) => {
-  expect(saidOf(reports.forms, name)).toContain(amount);
-});
-
-test('a project of docker compose recovers, with a tar of the folder of mongodump', () => {
-  expect(outcome(reports.project)).toMatch(/^recovered/);
-  expect(saidOf(reports.project, 'minio')).toContain('34 objects');
-  expect(saidOf(reports.project, 'etcd')).toContain('100 keys');
+test.each<[string, string]>([
+  ...Object.entries(FORMS).map(([name, form]): [string, string] => [name, form[3]]),
+  ['packed', '6,050 documents'],
+  ['etcd', '100 keys'],
+])('%s has %s', (name, amount) => {
+  expect(saidOf(report, name)).toContain(amount);
 });

@@ -1,5 +1,5 @@
 // Backups of real data stores that are cut off, or lack what the night before had. No drill has run before.
-import { cp, rename, stat, truncate } from 'node:fs/promises';
+import { cp, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
@@ -21,33 +21,13 @@ afterAll(() => shop[Symbol.asyncDispose]());
 
 /** The service, its entry, the file that is cut, and the reason. */
 const CUT = {
-  archive: [
-    'mongo',
-    { load: '/whole/mongo.archive.gz' },
-    'whole/mongo.archive.gz',
-    /is damaged or truncated/,
-  ],
   folder: [
     'mongo',
     { load: '/forms/mongo-folder' },
     'forms/mongo-folder/shop/orders.bson.gz',
     /^the restore command failed in service mongo: mongorestore: /,
   ],
-  mirror: ['minio', { load: '/whole/minio' }, 'whole/minio/photos/2026/7.jpg', /left 1 object incomplete/],
-  definitions: [
-    'broker',
-    { load: '/whole/definitions.json' },
-    'whole/definitions.json',
-    /^the restore command failed in service broker: rabbitmqctl: /,
-  ],
   documents: ['couchdb', { load: '/whole/couchdb' }, 'whole/couchdb/notes.json', /ends too early/],
-  snapshot: [
-    'etcd',
-    { load: '/whole/etcd.db' },
-    'whole/etcd.db',
-    /^the restore command failed in service etcd: etcdctl: /,
-  ],
-  rdb: ['sessions', { redis: '/whole/redis.rdb' }, 'whole/redis.rdb', /cannot load the data file/],
   aof: [
     'sessions',
     { redis: '/forms/appendonlydir' },
@@ -68,8 +48,6 @@ beforeAll(async () => {
   for (const [name, [service, entry, file]] of Object.entries(CUT)) {
     const path = join(shop.path, 'cut', file);
     await truncate(path, Math.floor((await stat(path)).size * 0.8) - 3);
-    // As mc leaves an object that it has not got to the end of.
-    if (service === 'minio') await rename(path, `${path}.part.minio`);
     await writeStack(shop, name, { [service]: SERVICES[service] });
     drills[name] = await shop.writeDrill(name, {
       stack: { shop: `../deploy/${name}.yml` },

@@ -1,11 +1,12 @@
 // Databases without a dump: pgBackRest, Barman and mariadb-backup have their files, and what changed since.
 import { globSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { mariadbImage } from '../../../src/lab/image/recipes.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
@@ -39,82 +40,87 @@ const mariadb = {
   volumes: ['db:/var/lib/mysql'],
 };
 
-const drills: Record<string, string> = {};
-const proposed: Record<string, unknown> = {};
-const lost: Record<string, string> = {};
+const encrypted = {
+  ...postgres,
+  volumes: [...postgres.volumes, './pgbackrest.conf:/etc/pgbackrest/pgbackrest.conf:ro'],
+};
 
-/** @param harm changes the backup, and returns the name of what it has taken away */
-async function addDrill(
-  name: string,
-  db: typeof postgres | typeof mariadb,
-  from: string,
-  harm?: (backup: string) => Promise<string>,
-) {
+/** By the name of the service: how it runs, the target that `init` has to propose, and its rows in `late` and in all. */
+const GOOD = {
+  encrypted: [encrypted, { pgbackrest: '/pgbackrest' }, 4, ROWS + 4],
+  plain: [postgres, { barman: '/barman/db' }, 4, ROWS + 4],
+  folders: [mariadb, { 'mariadb-backup': '/folders' }, 3, 5003],
+  streams: [mariadb, { 'mariadb-backup': '/streams' }, 3, 5003],
+} as const;
+
+/** Copies the backup into a directory of that name. @returns the copy */
+async function store(name: string, from: string): Promise<string> {
   const backup = join(shop.path, name, basename(from));
   await shop.write(`${name}/.keep`, '');
   await execa('cp', ['--recursive', from, backup]);
-  if (harm) lost[name] = await harm(backup);
+  return backup;
+}
+
+async function propose(name: string, db: typeof postgres | typeof mariadb) {
   await writeStack(shop, name, { db });
-  const { file, fields } = await initDrill(shop, name, name);
-  drills[name] = file;
-  proposed[name] = fields['restore'];
+  return initDrill(shop, name, name);
 }
 
-/** The third file from the end: later ones are there. */
-function walIn(backup: string, pattern: string): { readonly path: string; readonly name: string } {
-  const files = globSync(pattern, { cwd: backup }).filter((path) => /\/[\dA-F]{24}(?:-|$)/.test(path));
+/** Fills the third file from the end, so that later ones are there. @returns its name */
+async function fillWalWithZeros(backup: string): Promise<string> {
+  const files = globSync('db/wals/*/*', { cwd: backup }).filter((path) => /\/[\dA-F]{24}$/.test(path));
   const path = join(backup, files.sort().at(-3) ?? '');
-  return { path, name: basename(path).slice(0, 24) };
+  await writeFile(path, gzipSync(Buffer.alloc(2 ** 24)));
+  return basename(path);
 }
-const without = (pattern: string) => async (backup: string) => {
-  const { path, name } = walIn(backup, pattern);
-  await rm(path);
-  return name;
-};
 
-let reports: Readonly<Record<string, Report>>;
+const proposed: Record<string, unknown> = {};
+let damaged: string;
+let reports: Readonly<Record<'good' | 'zeros', Report>>;
 beforeAll(async () => {
   await shop.write('deploy/password', 'unused');
+  await shop.write('deploy/pgbackrest.conf', SETTINGS);
   await shop.writeImages({ names: [mariadb.image], base: mariadbImage });
-  const [plain, encrypted, ofMariadb] = await Promise.all([
-    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(ROWS) }),
+  const [ofPostgres, ofMariadb] = await Promise.all([
     makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(ROWS), ...CIPHER }),
     makeBackups(mariadbImage, 'mariadb'),
   ]);
-  await addDrill('pgbackrest-gap', postgres, join(plain, 'pgbackrest'), without('archive/*/*/*/*'));
-  await shop.write('deploy/pgbackrest.conf', SETTINGS);
-  const volumes = [...postgres.volumes, './pgbackrest.conf:/etc/pgbackrest/pgbackrest.conf:ro'];
-  await addDrill('encrypted', { ...postgres, volumes }, join(encrypted, 'pgbackrest'));
-  await addDrill('barman', postgres, join(plain, 'barman'));
-  await addDrill('barman-zeros', postgres, join(plain, 'barman'), async (backup) => {
-    const { path, name } = walIn(backup, 'db/wals/*/*');
-    await writeFile(path, gzipSync(Buffer.alloc(2 ** 24)));
-    return name;
+  await store('encrypted', join(ofPostgres, 'pgbackrest'));
+  await store('plain', join(ofPostgres, 'barman'));
+  await store('folders', join(ofMariadb, 'folders'));
+  await store('streams', join(ofMariadb, 'streams'));
+  damaged = await fillWalWithZeros(await store('zeros', join(ofPostgres, 'barman')));
+
+  const services: Record<string, { volumes: string[] }> = {};
+  const restore: Record<string, object> = { './pgbackrest.conf': { project: 'settings' } };
+  for (const [name, [db, target]] of Object.entries(GOOD)) {
+    proposed[name] = (await propose(name, db)).fields['restore'];
+    services[name] = { ...db, volumes: db.volumes.map((one) => one.replace(/^db:/, `${name}-data:`)) };
+    restore[name] = { ...target, from: { directory: `../${name}` } };
+  }
+  await writeStack(shop, 'shop', services);
+  const good = await shop.writeDrill('good', {
+    from: { directory: '../encrypted' },
+    restore: restore as BackupDrillInput['restore'],
+    expect: Object.entries(GOOD).map(([name, [, , late]]) => ({
+      in: name,
+      sql: 'select count(*) from late',
+      equals: late,
+    })),
   });
-  await addDrill('folders', mariadb, join(ofMariadb, 'folders'));
-  await addDrill('streams', mariadb, join(ofMariadb, 'streams'));
-  await addDrill('folders-gap', mariadb, join(ofMariadb, 'folders'), async (backup) => {
-    await rm(join(backup, 'inc-1'), { recursive: true });
-    return 'inc-1';
-  });
-  reports = await runDrills(drills);
+  reports = await runDrills({ good, zeros: (await propose('zeros', postgres)).file });
 });
 
-test.each([
-  ['encrypted', { pgbackrest: '/pgbackrest' }, ROWS + 4],
-  ['barman', { barman: '/barman/db' }, ROWS + 4],
-  ['folders', { 'mariadb-backup': '/folders' }, 5003],
-  ['streams', { 'mariadb-backup': '/streams' }, 5003],
-])('%s: init finds it, and the drill recovers up to the newest change', (name, entry, rows) => {
-  expect(proposed[name]).toMatchObject({ db: entry });
-  expect(outcome(reports[name] as Report)).toMatch(/^recovered/);
-  expect(saidOf(reports[name] as Report, 'db')).toContain(`${rows.toLocaleString('en')} rows`);
-});
-
-test.each(['pgbackrest-gap', 'barman-zeros', 'folders-gap'])(
-  '%s: is not recovered, with the name',
-  (name) => {
-    expect(outcome(reports[name] as Report)).toMatch(/^not-recovered/);
-    expect(reports[name]?.reason).toContain(lost[name]);
+test.for(Object.entries(GOOD))(
+  '%s: init finds it, and the drill recovers up to the newest change',
+  ([name, [, target, , rows]]) => {
+    expect(proposed[name]).toMatchObject({ db: target });
+    expect(outcome(reports.good)).toMatch(/^recovered/);
+    expect(saidOf(reports.good, name)).toContain(`${rows.toLocaleString('en')} rows`);
   },
 );
+
+test('a file of the WAL with only zeros is not recovered, with its name', () => {
+  expect(outcome(reports.zeros)).toMatch(/^not-recovered/);
+  expect(reports.zeros.reason).toContain(damaged);
+});

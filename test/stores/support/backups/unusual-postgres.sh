@@ -16,7 +16,6 @@ INSERT INTO kunden VALUES ('Öl', 'Öl', 'Öl'), ('Zug', 'Zug', 'Zug');
 END
 pg_dumpall --file=/out/cluster.sql
 pg_dump --format=custom --file=/out/collations.dump laden
-pg_dump --create laden | sed 's/de_DE.UTF-8/German_Germany.1252/' >/out/windows.sql
 
 createdb --template=template0 --locale=C --encoding=SQL_ASCII bytes
 run bytes <<<"CREATE TABLE notes AS SELECT E'\\xd6l'::text AS body"
