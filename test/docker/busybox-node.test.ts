@@ -1,4 +1,4 @@
-// The example and its failures on nodes like those of Docker's own image, which has only the programs of BusyBox.
+// The example on nodes like those of Docker's own image, which has only the programs of BusyBox.
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,16 +10,8 @@ import { BUSYBOX_NODE } from '../support/docker/busybox-node.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';
 
-const FAILURES = [
-  'total-loss',
-  'data-node-lost',
-  'volume-removed',
-  'power-cut',
-  'manager-lost',
-  'quorum-lost',
-  'node-cut-off',
-  'stack-removed',
-];
+/** The other failures only call Docker, or programs that these call too. */
+const FAILURES = ['total-loss', 'power-cut'];
 
 describe(
   'nodes with BusyBox',
@@ -50,8 +42,8 @@ describe(
       expect(stdout).not.toContain('process crash');
     }
 
-    test.for(FAILURES)('the example recovers from %s', async (failure) => {
-      await expectRecovered(`${example}disaster: ${failure}\nnodes: { managers: 3 }\n`);
+    test('the example recovers from a total loss and a power cut', async () => {
+      await expectRecovered(`${example}disaster: [${FAILURES.join(', ')}]\n`);
       expect(host.registry.served.map(({ path }) => path)).toContainEqual(
         expect.stringContaining('library/docker/'),
       );
@@ -62,7 +54,7 @@ describe(
       const stack = await readFile(file, 'utf8');
       await writeFile(file, stack.replaceAll('- uploads:', '- /srv/uploads:').replace('\n  uploads:', ''));
       await expectRecovered(
-        `${example.replaceAll(/ uploads(?=: | \})/g, ' /srv/uploads')}disaster: volume-removed\n`,
+        `${example.replaceAll(/ uploads(?=: | \})/g, ' /srv/uploads')}disaster: volume-removed\nnights: 1\n`,
       );
     });
   },

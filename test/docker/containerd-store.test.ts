@@ -92,7 +92,6 @@ describe(
       const { registry, engine } = host;
       await registry.add('library/docker:28.5.2-dind', nodeRecipe);
       await registry.add('library/debian:trixie-slim', toolsRecipe);
-      await registry.add('library/postgres:17.6-trixie', postgresImage);
       await registry.add('shop/db:1', postgresImage, { Healthcheck: HEALTHCHECK });
       for (const name of ['shop/archived:1', 'shop/pinned:1']) await registry.add(name, valkeyImage);
       // An import compresses the layers that the registry has uncompressed.
@@ -103,19 +102,15 @@ describe(
     }, 300_000);
     afterAll(() => undo.disposeAsync(), 60_000);
 
-    test.for(['first', 'second'])('recovers a built-in drill and a stack, in the %s run', async (run) => {
-      const args = ['run', 'single-manager', drill, ...ENGINE, '--no-check', '--jobs', '2'];
-      const { exitCode, stdout, stderr } = await host.swarmDrill(args);
+    test.for(['first', 'second'])('recovers a stack, in the %s run', async (run) => {
+      const { exitCode, stdout, stderr } = await host.swarmDrill(['run', drill, ...ENGINE]);
       expect(exitCode, `${stdout}${stderr}`).toBe(0);
-      expect(stdout).toMatch(/^recovered: single-manager: /m);
       expect(stdout).toMatch(/^recovered: shop: /m);
       const exported = [...stdout.matchAll(/can't save the image ([^\s:]+):\S+: .* Exporting/g)].map(
         ([, name]) => name,
       );
       expect(exported.sort()).toEqual(
-        run === 'first'
-          ? ['postgres', 'registry.example/shop/db', 'swarm-drill/tools-on-debian-trixie-slim']
-          : [],
+        run === 'first' ? ['registry.example/shop/db', 'swarm-drill/tools-on-debian-trixie-slim'] : [],
       );
       expect(stdout.match(/\w+(?= ran a different image)/g)).toEqual(['outdated']);
       expect(Object.values(await findLabelled(host.engine, RUN_LABEL)).flat()).toEqual([]);

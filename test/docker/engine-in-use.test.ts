@@ -36,7 +36,40 @@ const ROOT = {
   programs: process.env['PATH'] ?? '',
   env: { SWARM_DRILL_CACHE: cacheDirectory(), SWARM_DRILL_OFFLINE: '1' },
 };
-const WAYS = ['a socket', 'a context', 'DOCKER_HOST', 'DOCKER_CONTEXT'] as const;
+type Way = 'a socket' | 'a context' | 'DOCKER_HOST' | 'DOCKER_CONTEXT';
+
+interface Use {
+  readonly state: 'runs a project' | 'manages a swarm';
+  readonly setUp: string;
+  readonly refused: readonly (readonly ['a user' | 'root', Way])[];
+  /** How root comes to the engine, and the drills that the embedded lab then runs. */
+  readonly embedded: { readonly way: Way; readonly kinds: readonly string[] };
+}
+
+/** The ways and the kinds of drill are spread over these. test/unit/lab/choose-engine.test.ts has more combinations. */
+const USES: readonly Use[] = [
+  {
+    state: 'runs a project',
+    setUp: `docker run -d --name shop-web-1 -l com.docker.compose.project=shop -v shop_files:/files ${WEB} sleep infinity`,
+    refused: [
+      ['a user', 'a socket'],
+      ['a user', 'DOCKER_CONTEXT'],
+      ['root', 'DOCKER_HOST'],
+    ],
+    embedded: { way: 'a context', kinds: ['project', 'shop.sql'] },
+  },
+  {
+    state: 'manages a swarm',
+    setUp:
+      'docker rm -f shop-web-1; docker swarm init --advertise-addr 10.0.2.100; until docker network inspect docker_gwbridge; do sleep 0.2; done; sleep 2',
+    refused: [
+      ['a user', 'a context'],
+      ['a user', 'DOCKER_HOST'],
+      ['root', 'DOCKER_CONTEXT'],
+    ],
+    embedded: { way: 'a socket', kinds: ['stack', 'example-typescript'] },
+  },
+];
 
 describe(
   'a machine with Docker',
@@ -63,7 +96,7 @@ describe(
     }, 180_000);
     afterAll(() => host[Symbol.asyncDispose](), 60_000);
 
-    const settingsOf = (way: (typeof WAYS)[number], isRoot: boolean) => {
+    const settingsOf = (way: Way, isRoot: boolean) => {
       const DOCKER_CONFIG = join(host.home, 'with-context');
       const env = {
         'a socket': {},
@@ -136,48 +169,37 @@ describe(
       expect((await host.swarmDrill(['doctor'])).stdout).toContain('it has the container "job"');
     });
 
-    describe.for([
-      [
-        'runs a project',
-        `docker run -d --name shop-web-1 -l com.docker.compose.project=shop -v shop_files:/files ${WEB} sleep infinity`,
-      ],
-      [
-        'manages a swarm',
-        'docker rm -f shop-web-1; docker swarm init --advertise-addr 10.0.2.100; until docker network inspect docker_gwbridge; do sleep 0.2; done; sleep 2',
-      ],
-    ] as const)('whose engine %s', ([state, setUp]) => {
+    describe.for(USES)('whose engine $state', ({ state, setUp, refused, embedded }) => {
       beforeAll(async () => {
         await onHost(setUp);
       }, 60_000);
 
-      const REFUSED = [
-        ...WAYS.map((way) => ['a user', way] as const),
-        ...WAYS.slice(2).map((way) => ['root', way] as const),
-      ];
-      test.for(REFUSED)('stops %s who comes to it through %s', ([who, way]) =>
+      test.for(refused)('stops %s who comes to it through %s', ([who, way]) =>
         expectUnchanged(async () => {
           const reports = reportsOf(who === 'root');
-          const runs = KINDS.map((kind) => ['run', kind, '--no-check', ...reports]);
-          for (const args of [...runs, ['watch', 'example', ...reports], ['doctor']]) {
+          const run = ['run', ...KINDS, '--no-check', ...reports];
+          for (const args of [run, ['watch', 'example', ...reports], ['doctor']]) {
             const { exitCode, stdout, stderr } = await host.swarmDrill(args, settingsOf(way, who === 'root'));
             expect([exitCode, stdout + stderr]).toEqual([
               2,
               expect.stringMatching(/is in use[^]*SWARM_DRILL_ALLOW_ENGINE=/),
             ]);
+            // A drill with a mistake would never have come to the engine.
+            expect(stdout).not.toContain(": can't start: ");
           }
         }),
       );
 
-      test.for(WAYS.slice(0, 2))('gives root the embedded lab, and its own images, through %s', (way) =>
+      test(`gives root the embedded lab, and its own images, through ${embedded.way}`, () =>
         expectUnchanged(async () => {
-          const settings = settingsOf(way, true);
+          const settings = settingsOf(embedded.way, true);
           expect((await host.swarmDrill(['doctor'], settings)).stdout).toContain('uses the embedded lab');
           const { exitCode, stdout } = await host.swarmDrill(
-            ['run', ...KINDS, '--no-check', ...reportsOf(true)],
+            ['run', ...embedded.kinds, '--no-check', ...reportsOf(true)],
             settings,
           );
           expect(exitCode, stdout).toBe(0);
-          expect(stdout.match(/^recovered: /gm)).toHaveLength(KINDS.length);
+          expect(stdout.match(/^recovered: /gm)).toHaveLength(embedded.kinds.length);
 
           const watching = host.start(['watch', 'stack', ...reportsOf(true)], settings);
           await host.printed(watching, "so the drills run in the embedded lab, swarm-drill's own engine");
@@ -185,8 +207,7 @@ describe(
           await watching;
           const labs = await readdir(join(cacheDirectory(), 'running'));
           expect(labs.filter((name) => name.startsWith(`${watching.pid}-`))).toEqual([]);
-        }),
-      );
+        }));
 
       test('asks a user at a terminal once, unless it is in a swarm', async () => {
         // Without a registry, a run that may use the engine ends at the images that a user can't build.

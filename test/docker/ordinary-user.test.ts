@@ -106,6 +106,9 @@ describe.for(['docker', 'containerd'] as const)(
       ]);
     });
 
+    // containerd-store.test.ts has the drills and the clean-up on that store.
+    if (store === 'containerd') return;
+
     test('recovers a built-in drill and a backup of their own, after the login to their registry', async () => {
       await host.registry.behave({ login: LOGIN, private: ['shop/db'] });
       await using drill = await host.writeFiles({

@@ -6,10 +6,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeRecipe } from '../../src/lab/image/engine-versions.ts';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
-import { postgresImage } from '../../src/lab/image/recipes.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';
+
+/** It needs no database image. */
+const DRILL = 'volume-name';
 
 describe(
   'an untested engine version',
@@ -23,56 +25,48 @@ describe(
       for (const tag of ['28.5.2', '26', '29.1'])
         await host.registry.add(`library/docker:${tag}-dind`, nodeRecipe);
       await host.registry.add('library/debian:trixie-slim', toolsRecipe);
-      await host.registry.add('library/postgres:17.6-trixie', postgresImage);
     }, 120_000);
     afterAll(() => undo.disposeAsync(), 60_000);
 
-    describe.for(['engine', 'embedded'] as const)('in a lab of the kind "%s"', (kind) => {
-      async function run(version: string) {
-        const reports = join(host.home, `reports-${kind}`);
-        const args = [
-          'run',
-          'single-manager',
-          '--no-check',
-          '--engine-version',
-          version,
-          '--reports',
-          reports,
-        ];
-        const { exitCode, stdout, stderr } = await (kind === 'engine'
-          ? host.swarmDrill(args)
-          : host.swarmDrillAsRoot([...args, '--engine', 'embedded']));
-        const output = `${stdout}${stderr}`;
-        const warning = `swarm-drill has not been tested with Docker ${version} `;
-        expect(output).toContain(warning);
-        const read = (name: string): Promise<string> =>
-          readFile(join(reports, 'latest/single-manager', name), 'utf8');
-        expect(await read('report.html'), output).toContain(warning);
-        return { exitCode, output, report: JSON.parse(await read('report.json')) as Report };
-      }
+    async function run(kind: 'engine' | 'embedded', version: string) {
+      const reports = join(host.home, `reports-${kind}`);
+      const args = ['run', DRILL, '--no-check', '--engine-version', version, '--reports', reports];
+      const { exitCode, stdout, stderr } = await (kind === 'engine'
+        ? host.swarmDrill(args)
+        : host.swarmDrillAsRoot([...args, '--engine', 'embedded']));
+      const output = `${stdout}${stderr}`;
+      const warning = `swarm-drill has not been tested with Docker ${version} `;
+      expect(output).toContain(warning);
+      const read = (name: string): Promise<string> => readFile(join(reports, 'latest', DRILL, name), 'utf8');
+      expect(await read('report.html'), output).toContain(warning);
+      return { exitCode, output, report: JSON.parse(await read('report.json')) as Report };
+    }
 
-      test('runs on the official image with that tag', async () => {
-        const { exitCode, output, report } = await run('26');
-        expect(exitCode, output).toBe(0);
-        expect(output).toContain('lab: pulling docker:26-dind');
-        expect(report.untestedEngines).toEqual(['26']);
-        expect(report.environment?.images).toContainEqual(
-          expect.objectContaining({ role: 'node-26', reference: 'docker:26-dind' }),
-        );
-      });
+    test("runs on the official image with that tag, on the user's engine", async () => {
+      const { exitCode, output, report } = await run('engine', '26');
+      expect(exitCode, output).toBe(0);
+      expect(output).toContain('lab: pulling docker:26-dind');
+      expect(report.untestedEngines).toEqual(['26']);
+      expect(report.environment?.images).toContainEqual(
+        expect.objectContaining({ role: 'node-26', reference: 'docker:26-dind' }),
+      );
+    });
 
-      test('is inconclusive if the tag has another version', async () => {
-        const { exitCode, output } = await run('29.1');
-        expect(output).toContain('should run Docker 29.1, but its image contains Docker 26.1');
-        expect(exitCode).toBe(2);
-      });
+    // Only a node that has started from the pulled image can tell its version.
+    test('is inconclusive if the tag has another version, in the embedded lab', async () => {
+      const { exitCode, output } = await run('embedded', '29.1');
+      expect(output).toContain('should run Docker 29.1, but its image contains Docker 26.1');
+      expect(exitCode).toBe(2);
+    });
 
-      test('is inconclusive if the registry has no such tag', async () => {
-        const { exitCode, output } = await run('99.1.3');
+    test.for(['engine', 'embedded'] as const)(
+      'is inconclusive if the registry has no such tag, in a lab of the kind "%s"',
+      async (kind) => {
+        const { exitCode, output } = await run(kind, '99.1.3');
         expect(output).toMatch(/pulling docker:99\.1\.3-dind failed \(.*(not found|manifest unknown)/);
         expect(output).toContain('Check that the image docker:99.1.3-dind exists');
         expect(exitCode).toBe(2);
-      });
-    });
+      },
+    );
   },
 );
