@@ -1,5 +1,5 @@
 // Drills and a real restore on a kernel with IPVS, in a slow guest. IPVS_ENGINE names another throwaway engine with IPVS instead.
-import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { appendFile, cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -34,18 +34,23 @@ describe(
     const swarmDrill = (args: string[], project = cwd) =>
       execa(process.execPath, [MAIN, ...args], { cwd: project, env, reject: false, all: true });
 
-    /** @param project the directory that has the drill */
-    async function expectRecovered(file: string, name: string, project = cwd): Promise<Report> {
-      const reports = join(cwd, 'reports');
-      const args = ['run', file, '--engine', engine, '--rto', '30m', '--no-check', '--reports', reports];
-      const { exitCode, all } = await swarmDrill(args, project);
+    /** @param project the directory that has the drills */
+    async function expectRecovered(files: readonly string[], project = cwd): Promise<void> {
+      const options = ['--engine', engine, '--jobs', '1', '--rto', '30m', '--no-check'];
+      const { exitCode, all } = await swarmDrill(
+        ['run', ...files, ...options, '--reports', join(cwd, 'reports')],
+        project,
+      );
       expect(exitCode, all).toBe(0);
-      return JSON.parse(await readFile(join(reports, 'latest', name, 'report.json'), 'utf8')) as Report;
     }
+
+    const readReport = async (name: string): Promise<Report> =>
+      JSON.parse(await readFile(join(cwd, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
 
     // The first drill of the guest: nothing has loaded the module yet.
     test('the routing mesh of two restored nodes answers, and a node without its rule does not', async () => {
-      const { checks } = await expectRecovered('test/ipvs/mesh.drill.ts', 'mesh', ROOT);
+      await expectRecovered(['test/ipvs/mesh.drill.ts'], ROOT);
+      const { checks } = await readReport('mesh');
       const named = (name: string) => checks.find((check) => check.name.startsWith(name));
       expect(named('routing mesh answers')).toMatchObject({ result: 'pass', compared: 2 });
       expect(named('readers reach notes')).toMatchObject({ result: 'pass', compared: 2 });
@@ -62,14 +67,13 @@ describe(
       });
     });
 
-    test('the example recovers', async () => {
+    // In one run, the guest unpacks their images once.
+    test('the example recovers, and a runbook restores a stack that keeps its virtual IP and both tasks', async () => {
       await swarmDrill(['init', '--example']);
-      await expectRecovered('drills/example.drill.yml', 'example');
-    });
-
-    test('a runbook restores a stack, which keeps its virtual IP and both tasks', async () => {
-      const report = await expectRecovered('drills/runbook.drill.yml', 'runbook');
-      expect(JSON.stringify(report)).not.toContain('IPVS');
+      await appendFile(join(cwd, 'drills/example.drill.yml'), 'nights: 1\n');
+      await expectRecovered(['drills/example.drill.yml', 'drills/runbook.drill.yml']);
+      expect((await readReport('example')).verdict).toBe('recovered');
+      expect(JSON.stringify(await readReport('runbook'))).not.toContain('IPVS');
     });
 
     test('a real restore starts a stack that answers through the mesh', async () => {

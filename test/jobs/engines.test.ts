@@ -1,7 +1,6 @@
 // Drills on two engines: one on a socket, one behind ssh. An engine that dies takes its own drill along and nothing else.
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { join } from 'node:path';
-import { workloadImages } from '../../fixtures/images/recipes.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import type { Lab } from '../../src/lab/lab.ts';
 import { openLab } from '../../src/lab/open.ts';
@@ -12,14 +11,15 @@ import { SshServer } from '../support/ssh-server.ts';
 import { needs } from '../support/needs.ts';
 
 const embedded = inject('lab').kind === 'embedded';
-const DRILLS = ['single-manager', 'methods.valkey-rdb'] as const;
+/** They need no database image, which each engine would have to unpack. */
+const DRILLS = ['volume-name', 'pruned-volume'] as const;
 
 let labs: Lab[] = [];
 let server: SshServer;
 let addresses: readonly string[];
 beforeAll(async () => {
   if (!embedded) return;
-  const options = { engine: 'embedded', images: workloadImages };
+  const options = { engine: 'embedded', images: [] };
   labs = [await openLab(options), await openLab(options)];
   server = await SshServer.start();
   const [near, far] = labs.map(({ host }) => host) as [string, string];

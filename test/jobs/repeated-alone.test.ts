@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { DrillRun } from '../support/drill-run.ts';
 
-const [ONE, OTHER] = ['single-manager', 'methods.valkey-rdb'] as const;
+const [ONE, OTHER] = ['single-manager', 'pruned-volume'] as const;
 const RTO = 60;
 
 test('a drill that was held up recovers alone, and its report names the first attempt', async () => {

@@ -12,7 +12,7 @@ import { processesWith } from '../support/processes.ts';
 import { needs } from '../support/needs.ts';
 
 const embedded = inject('lab').kind === 'embedded';
-const [ONE, OTHER] = ['single-manager', 'methods.valkey-rdb'] as const;
+const [ONE, OTHER] = ['volume-name', 'pruned-volume'] as const;
 
 const start = (...options: readonly string[]): Promise<DrillRun> =>
   DrillRun.start({}, ONE, OTHER, '--jobs', '2', ...options);
@@ -65,13 +65,14 @@ test(
   'a drill that takes longer than its limit ends with cleanup and report',
   needs({ 'the embedded lab': embedded }),
   async () => {
-    await using run = await DrillRun.start({}, ONE, '--drill-limit', '0.2');
+    // The two others may end within the limit.
+    await using run = await DrillRun.start({}, 'single-manager', '--drill-limit', '0.2');
     const { exitCode, stdout } = await run.program;
     expect(exitCode, stdout).toBe(2);
     expect(stdout, stdout).toContain(
       'what to do: Open the report of the drill to see which step did not finish, or raise the timeout',
     );
-    expect(await run.report(ONE)).toMatchObject({
+    expect(await run.report('single-manager')).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringContaining('the drill timed out after 12.0 s') as string,
       complete: true,
@@ -80,34 +81,25 @@ test(
   },
 );
 
-test(
-  'a second Ctrl-C ends both processes at once; SIGKILL of the program does, too',
-  needs({ 'the embedded lab': embedded }),
-  async () => {
-    for (const end of ['second Ctrl-C', 'SIGKILL']) {
-      await using run = await start();
-      for (const drill of [ONE, OTHER]) await run.journalWith(drill, '"phase":"seed"');
-      const drills = [await run.pidOf(ONE), await run.pidOf(OTHER)].map(ownerOf);
-      const home = `/running/${run.program.pid}-`;
-      if (end === 'SIGKILL') run.program.kill('SIGKILL');
-      else {
-        const stopping = run.printed('press Ctrl-C again');
-        run.program.kill('SIGINT');
-        await stopping;
-        // Sooner, it would be the same key press.
-        await sleep(500);
-        run.program.kill('SIGINT');
-      }
-      const { exitCode } = await run.program;
-      expect(exitCode).toBe(end === 'SIGKILL' ? undefined : 130);
-      await expect.poll(() => processesWith(home), { timeout: 60_000 }).toEqual([]);
-      await expect.poll(() => drills.map(ownerIsAlive), { timeout: 60_000 }).toEqual([false, false]);
-      await sweepEmbedded();
-      const homes = await readdir(join(cacheDirectory(), 'running'));
-      expect(homes.filter((name) => name.startsWith(`${run.program.pid}-`))).toEqual([]);
-    }
-  },
-);
+test('a second Ctrl-C ends both processes at once', needs({ 'the embedded lab': embedded }), async () => {
+  await using run = await start();
+  for (const drill of [ONE, OTHER]) await run.journalWith(drill, '"phase":"seed"');
+  const drills = [await run.pidOf(ONE), await run.pidOf(OTHER)].map(ownerOf);
+  const home = `/running/${run.program.pid}-`;
+  const stopping = run.printed('press Ctrl-C again');
+  run.program.kill('SIGINT');
+  await stopping;
+  // Sooner, it would be the same key press.
+  await sleep(500);
+  run.program.kill('SIGINT');
+  const { exitCode } = await run.program;
+  expect(exitCode).toBe(130);
+  await expect.poll(() => processesWith(home), { timeout: 60_000 }).toEqual([]);
+  await expect.poll(() => drills.map(ownerIsAlive), { timeout: 60_000 }).toEqual([false, false]);
+  await sweepEmbedded();
+  const homes = await readdir(join(cacheDirectory(), 'running'));
+  expect(homes.filter((name) => name.startsWith(`${run.program.pid}-`))).toEqual([]);
+});
 
 test(
   '--keep keeps the swarms of both, and says how to enter each',

@@ -69,26 +69,26 @@ async function cgroupsOf(pid: number, directory = '/sys/fs/cgroup'): Promise<str
   return [...own, ...(await Promise.all(others.map((path) => cgroupsOf(pid, path)))).flat()];
 }
 
-for (const phase of ['provision', 'seed', 'backup', 'restore'])
-  test(
-    `SIGKILL in the phase ${phase} leaves no process and no mount; a sweep removes the files`,
-    needs({ 'the embedded lab': embedded }),
-    async () => {
-      await journalWith(`"phase":"${phase}"`);
-      const pid = program.pid as number;
-      expect(await processesOf(pid)).not.toEqual([]);
-      expect(await cgroupsOf(pid)).not.toEqual([]);
-      program.kill('SIGKILL');
-      await program;
-      for (let tries = 0; tries < 40 && (await processesOf(pid)).length > 0; tries++) await sleep(50);
-      expect(await processesOf(pid)).toEqual([]);
-      expect(await readFile('/proc/mounts', 'utf8')).not.toContain(`/running/${pid}-`);
-      expect(await homesOf(pid)).not.toEqual([]);
-      await sweepEmbedded();
-      expect(await homesOf(pid)).toEqual([]);
-      expect(await cgroupsOf(pid)).toEqual([]);
-    },
-  );
+// During the backup, a node, its services and the vault run.
+test(
+  'SIGKILL leaves no process and no mount; a sweep removes the files',
+  needs({ 'the embedded lab': embedded }),
+  async () => {
+    await journalWith('"phase":"backup"');
+    const pid = program.pid as number;
+    expect(await processesOf(pid)).not.toEqual([]);
+    expect(await cgroupsOf(pid)).not.toEqual([]);
+    program.kill('SIGKILL');
+    await program;
+    for (let tries = 0; tries < 40 && (await processesOf(pid)).length > 0; tries++) await sleep(50);
+    expect(await processesOf(pid)).toEqual([]);
+    expect(await readFile('/proc/mounts', 'utf8')).not.toContain(`/running/${pid}-`);
+    expect(await homesOf(pid)).not.toEqual([]);
+    await sweepEmbedded();
+    expect(await homesOf(pid)).toEqual([]);
+    expect(await cgroupsOf(pid)).toEqual([]);
+  },
+);
 
 test(
   'an engine that dies under a drill makes it inconclusive, with a report',

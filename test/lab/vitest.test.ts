@@ -1,4 +1,4 @@
-// The drills of a project as tests of vitest: a drill that recovers, and one with checks that don't pass.
+// A drill of a project as tests of vitest: checks that pass, and checks that don't.
 import { readFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,24 +36,14 @@ test('each check of a drill is a test, which fails on its own line', async () =>
   const sealed = await readFile(join(ROOT, 'test/fixtures/project/drills/letters.drill.ts'), 'utf8');
   const opened = sealed.replace('checks.tasksRunning(swarm),', (call) => call + OWN_CHECKS);
   const lineOf = (text: string): number => opened.split('\n').findIndex((line) => line.includes(text)) + 1;
-  await using project = await VitestProject.create({
-    'drills/letters.drill.ts': sealed,
-    'drills/opened.drill.ts': opened,
-  });
-
-  const green = await project.run('letters');
-  expect(green.exitCode, green.printed).toBe(0);
-  expect(green.tests).toMatchObject({
-    'tasks running': 'passed',
-    'inventory matches': 'passed',
-    'vault contents encrypted at rest': 'passed',
-    [AROUND]: 'passed',
-  });
+  await using project = await VitestProject.create({ 'drills/opened.drill.ts': opened });
 
   const red = await project.run('opened');
   expect(red.exitCode).toBe(1);
   expect(red.tests).toMatchObject({
     'tasks running': 'passed',
+    'inventory matches': 'passed',
+    'vault contents encrypted at rest': 'passed',
     'the letters are sealed':
       'Error: 2 differences, for example: letter 1 is open\nletter 2 is open\n' +
       `    at drills/opened.drill.ts:${lineOf('the letters are sealed')}:7`,
@@ -63,6 +53,11 @@ test('each check of a drill is a test, which fails on its own line', async () =>
     'the stamps are pretty': 'skipped',
     [AROUND]: 'passed',
   });
+  const failed = Object.entries(red.tests).filter(([, state]) => !['passed', 'skipped'].includes(state));
+  expect(failed.map(([title]) => title).sort(), red.printed).toEqual([
+    'the letters are sealed',
+    'the postman knows the way',
+  ]);
 
   const reports = join(project.home, 'reports');
   expect(existsSync(join(reports, 'vitest/latest/opened/report.html'))).toBe(true);
