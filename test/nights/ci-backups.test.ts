@@ -71,12 +71,7 @@ function readPrivate(clone: string, home: string) {
   };
 }
 
-test('a night on GitHub with a backup passes actionlint', async (context) => {
-  const { text } = await init('github', '.github/workflows/swarm-drill.yml');
-  expect(lintWorkflow(context, text)).toEqual([]);
-});
-
-test('a night on GitHub has the program and the files that open the backup', async () => {
+test('a night on GitHub has the program and the files that open the backup, and passes actionlint', async (context) => {
   const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
   const { jobs } = parse(text) as Workflow;
   const call = callOf(jobs.night);
@@ -106,6 +101,7 @@ test('a night on GitHub has the program and the files that open the backup', asy
   expect(await read('ops/the token')).toBe('without a line break');
   expect(await read('~/.ssh/id_ed25519')).toBe('a key\n');
   await expect(read('~/.ssh/known_hosts')).rejects.toThrow('ENOENT');
+  expect(lintWorkflow(context, text)).toEqual([]);
 });
 
 test('a night on GitLab has the program and the files that open the backup', async () => {
@@ -115,6 +111,7 @@ test('a night on GitLab has the program and the files that open the backup', asy
   expect(next).toContain(
     'Store ops/backup.env as the protected variable SWARM_DRILL_FILE_OPS_BACKUP_ENV of the type File.',
   );
+  expect(next).not.toContain('untracked files');
   const script = jobs['swarm-drill-night']?.script.filter((line) => line.includes('install -D')) ?? [];
   const read = await inClone('sh', script.join('\n'), {
     SWARM_DRILL_FILE_OPS_BACKUP_ENV: join(project, 'ops/backup.env'),
@@ -217,7 +214,6 @@ test('a secret, an env file and a config of a stack that git ignores are named, 
 });
 
 test('a file that only waits for its first commit is named as that', async () => {
-  expect((await init('gitlab', '.gitlab/swarm-drill.yml')).next).not.toContain('untracked files');
   await write('new.env', 'VERSION=17\n');
   await write('drills/shop.drill.yml', DRILL.replace('../ops/backup.env', '../new.env'));
   const { next } = await init('github', '.github/workflows/swarm-drill.yml');

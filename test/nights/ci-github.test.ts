@@ -5,7 +5,10 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { renderTemplates } from '../../src/records/nights/ci/init.ts';
+import { NotifyTargets } from '../../src/records/nights/notify/config.ts';
 import { lintWorkflow } from '../support/actionlint.ts';
+import { PLAN } from '../support/ci-plan.ts';
 import { ACTION, callOf, commitAll, type Workflow, WORKFLOW } from '../support/github-job.ts';
 import { MAIN, ROOT } from '../support/program.ts';
 import { toolOrUnproven } from '../support/tools.ts';
@@ -46,16 +49,25 @@ async function generate(tags: readonly string[], notify?: string) {
   return { next: stdout, text, ...(parse(text) as Workflow) };
 }
 
+/** The same for drills of every tag that need nothing, without a process. */
+async function render(notify = ''): Promise<Workflow> {
+  const plan = { ...PLAN, notify: NotifyTargets.parse(parse(`[${notify}]`)) };
+  const [text = ''] = (await renderTemplates('github', project, plan)).values();
+  return parse(text) as Workflow;
+}
+
 const ALL = ['smoke', 'nightly', 'weekly'];
 const PING = '{ kind: ping, url-env: SWARM_DRILL_PING_URL }';
 
-test('has at most 64 lines with all three tags, restic over SSH and a ping', async () => {
+test('has at most 64 lines with all three tags, restic over SSH and a ping, and no secret for a pull request', async () => {
   const { text, jobs, next } = await generate(ALL, PING);
   expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(64);
   expect(callOf(jobs.night).env).toMatchObject({
     SWARM_DRILL_PING_URL: '${{ secrets.SWARM_DRILL_PING_URL }}',
   });
   expect(next).toContain('Store SWARM_DRILL_PING_URL');
+  expect(JSON.stringify(jobs.smoke)).not.toMatch(/secrets\.|ledger-branch/);
+  expect(jobs.night.if).not.toContain('pull_request');
 });
 
 test.for([
@@ -113,15 +125,13 @@ test.for([
   ],
   ['{ kind: github-comment, number: 7, token-env: BOT_TOKEN }', {}, {}],
 ] as const)('asks only for the permissions that %s needs', async ([notify, ofSmoke, ofNight]) => {
-  const { jobs } = await generate(ALL, notify);
+  const { jobs } = await render(notify);
   expect(jobs.smoke?.permissions).toEqual({ contents: 'read', ...ofSmoke });
   expect(jobs.night.permissions).toEqual({ contents: 'write', ...ofNight });
 });
 
-test('gives secrets only to the job that no pull request starts, and pins every action', async () => {
-  const { jobs } = await generate(ALL, PING);
-  expect(JSON.stringify(jobs.smoke)).not.toMatch(/secrets\.|ledger-branch/);
-  expect(jobs.night.if).not.toContain('pull_request');
+test('pins every action', async () => {
+  const { jobs } = await render(PING);
   const steps = [...Object.values(jobs).flatMap((job) => job.steps), ...ACTION.runs.steps];
   const others = steps.flatMap(({ uses }) => uses ?? []).filter((uses) => !uses.startsWith('./'));
   expect(others.length).toBeGreaterThan(5);
@@ -129,7 +139,7 @@ test('gives secrets only to the job that no pull request starts, and pins every 
 });
 
 test('runs each night, and tests pushes to the default branch', async () => {
-  const { jobs, on } = await generate(ALL);
+  const { jobs, on } = await render();
   // GitHub cancels what waits in a group when the next one comes.
   expect(jobs.night).not.toHaveProperty('concurrency');
   // The default branch may be called master.

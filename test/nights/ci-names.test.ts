@@ -7,9 +7,12 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { writeTemplates } from '../../src/records/nights/ci/init.ts';
+import { planJobs } from '../../src/records/nights/ci/job-plan.ts';
 import { CI, type CiKind } from '../../src/records/nights/ci/kinds.ts';
+import { loadDrills } from '../../src/runner/select/drill-files.ts';
 import { lintWorkflow } from '../support/actionlint.ts';
-import { checkOut, commitAll, drillStepOf, type Workflow } from '../support/github-job.ts';
+import { checkOut, commitAll, drillStepOf, type Workflow, WORKFLOW } from '../support/github-job.ts';
 import { needs } from '../support/needs.ts';
 import { MAIN } from '../support/program.ts';
 import { runTool } from '../support/tools.ts';
@@ -24,8 +27,10 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-/** Runs `ci init` in a new project, whose drill reads a variable, and a file that git ignores. */
-async function init(kind: CiKind, { folder = 'shop', key = 'key', variable = 'TOKEN' }) {
+type Names = Partial<Record<'folder' | 'key' | 'variable', string>>;
+
+/** Its drill reads a variable, and a file that git ignores. */
+async function createProject({ folder = 'shop', key = 'key', variable = 'TOKEN' }: Names): Promise<void> {
   project = join(directory, folder);
   await mkdir(join(project, 'drills'), { recursive: true });
   const drill = {
@@ -43,7 +48,13 @@ async function init(kind: CiKind, { folder = 'shop', key = 'key', variable = 'TO
   await writeFile(join(project, 'shop.yml'), stringify(stack));
   commitAll(project);
   await writeFile(join(project, key), 'secret\n');
-  return execa(process.execPath, [MAIN, 'ci', 'init', kind], { cwd: project, reject: false });
+}
+
+/** Writes the jobs of a new project as `ci init` does, without a process. @returns their paths */
+async function init(kind: CiKind, names: Names): Promise<string[]> {
+  await createProject(names);
+  const drills = await loadDrills({ name: 'shop', file: join(project, 'drills/shop.drill.yml') });
+  return writeTemplates(kind, project, { force: false, plan: await planJobs(drills, project) });
 }
 
 const readJob = (kind: CiKind): Promise<string> =>
@@ -113,8 +124,18 @@ test('cron starts the run in the directory of the project', async () => {
   expect([directory, project].filter((one) => existsSync(join(one, 'ran')))).toEqual([]);
 });
 
+test('the command refuses an expression of GitHub as a usage error, and writes nothing', async () => {
+  await createProject({ key: 'key${{ github.sha }}' });
+  const { exitCode, stderr } = await execa(process.execPath, [MAIN, 'ci', 'init', 'github'], {
+    cwd: project,
+    reject: false,
+  });
+  expect(exitCode, stderr).toBe(64);
+  expect(stderr).toContain('"${{"');
+  await expect(readJob('github')).rejects.toThrow('ENOENT');
+});
+
 test.for([
-  ['github', { key: 'key${{ github.sha }}' }, '"${{"'],
   ['github', { variable: 'A }} ${{ github.sha' }, 'no GitHub secret can have its name'],
   ['github', { key: 'key\nrun: id' }, String.raw`"\n"`],
   ['gitlab', { key: 'key\r- id' }, String.raw`"\r"`],
@@ -123,13 +144,16 @@ test.for([
   ['systemd', { folder: 'shop ' }, '" "'],
   ['cron', { folder: 'shop\n* * * * * id' }, String.raw`"\n"`],
 ] as const)('%s refuses %j, and writes nothing', async ([kind, names, reason]) => {
-  const { exitCode, stderr } = await init(kind, names);
-  expect(exitCode, stderr).toBe(64);
-  expect(stderr).toContain(reason);
+  await expect(init(kind, names)).rejects.toMatchObject({
+    blame: 'usage',
+    message: expect.stringContaining(reason) as string,
+  });
   await expect(readJob(kind)).rejects.toThrow('ENOENT');
 });
 
 test('a name that the job does not contain is not refused', async () => {
-  expect(await init('github', { folder: 'shop${{ 1 }}' })).toMatchObject({ exitCode: 0 });
-  expect(await init('systemd', { key: 'key\\', variable: 'my-token' })).toMatchObject({ exitCode: 0 });
+  expect(await init('github', { folder: 'shop${{ 1 }}' })).toEqual([WORKFLOW]);
+  expect(await init('systemd', { key: 'key\\', variable: 'my-token' })).toContain(
+    'ci/systemd/swarm-drill@.service',
+  );
 });
