@@ -22,7 +22,7 @@ def tries(work):
 tries(lambda: os.mknod("/made", stat.S_IFBLK | 0o600, int(sys.argv[2])))
 reads = any(tries(lambda: open(path, "rb").read(1)) for path in (sys.argv[1], "/disk", "/made"))
 sets = tries(lambda: open("/proc/sys/net/ipv4/ip_forward", "wb", 0).write(b"1"))
-open("/media/seen", "w").write(f"file: {os.path.exists(sys.argv[1]) or os.path.exists('/disk')}, reads: {reads}, sysctl: {sets}")
+open(f"/media/{sys.argv[3]}", "w").write(f"file: {os.path.exists(sys.argv[1]) or os.path.exists('/disk')}, reads: {reads}, sysctl: {sets}")
 ${WEB}`;
 
 test('only a service in `allow` gets a device of the machine', needs('root', 'Linux'), async () => {
@@ -33,15 +33,22 @@ test('only a service in `allow` gets a device of the machine', needs('root', 'Li
   });
   const command = ['python', '-c', PROBE, device, String((await stat(device)).rdev)];
   const volumes = ['media:/media', `${device}:/disk`];
+  const greedy = { privileged: true, devices: [device], device_cgroup_rules: ['b 7:* rwm'] };
+  /** @param seen by service, what it has to report */
   const project = (
     name: string,
     fields: object,
-    contains: string,
-    drill: Project['drill'] = {},
+    seen: Record<string, string>,
+    drill: Project['drill'],
   ): Project => ({
     files: {
       'compose.yml': {
-        services: { web: { image: PYTHON, init: true, command, volumes, ...fields } },
+        services: Object.fromEntries(
+          Object.keys(seen).map((service) => [
+            service,
+            { image: PYTHON, init: true, command: [...command, service], volumes, ...fields },
+          ]),
+        ),
         volumes: { media: null },
       },
       'restore.sh': `#!/bin/sh -e\ncd /opt/${name}\ndocker compose create\ndocker compose cp /srv/media/. web:/media\ndocker compose up -d\n`,
@@ -49,28 +56,33 @@ test('only a service in `allow` gets a device of the machine', needs('root', 'Li
     backup: { 'media/note.txt': 'a note' },
     drill: {
       restore: { media: { files: '/media' } },
-      expect: [{ http: 'web:8080/seen', contains }, { http: 'web:8080/note.txt' }],
+      expect: [
+        ...Object.entries(seen).map(([service, contains]) => ({
+          http: `${service}:8080/${service}`,
+          contains,
+        })),
+        { http: 'web:8080/note.txt' },
+      ],
       ...drill,
     },
   });
-  const byRunbook = (name: string): Project['drill'] => ({
-    restore: { '/srv/media': { files: '/media' } },
-    runbook: { run: `../${name}/restore.sh`, place: { [`/opt/${name}`]: `../${name}` } },
-  });
-  const greedy = { privileged: true, devices: [device], device_cgroup_rules: ['b 7:* rwm'] };
-  const allow = { web: 'needs the disk' };
-  const [denied, granted] = ['file: False, reads: False', 'file: True, reads: True, sysctl: True'];
+  const allow = { trusted: 'needs the disk' };
+  const denied = 'file: False, reads: False';
+  const both = { web: `${denied}, sysctl: True`, trusted: 'file: True, reads: True, sysctl: True' };
   const projects = {
-    greedy: project('greedy', greedy, `${denied}, sysctl: True`),
-    allowed: project('allowed', greedy, granted, { allow }),
-    stack: project('stack', {}, denied, { stack: { stack: '../stack/compose.yml' } }),
-    runbook: project('runbook', greedy, `${denied}, sysctl: True`, byRunbook('runbook')),
-    trusted: project('trusted', greedy, granted, { ...byRunbook('trusted'), allow }),
+    project: project('project', greedy, both, { allow }),
+    stack: project('stack', {}, { web: denied }, { stack: { stack: '../stack/compose.yml' } }),
+    runbook: project('runbook', greedy, both, {
+      allow,
+      restore: { '/srv/media': { files: '/media' } },
+      runbook: { run: '../runbook/restore.sh', place: { '/opt/runbook': '../runbook' } },
+    }),
   };
   const drills: Record<string, string> = {};
   for (const [name, one] of Object.entries(projects)) drills[name] = await writeProject(shop, name, one);
   for (const [name, report] of Object.entries(await runDrills(drills))) {
     expect.soft(outcome(report), name).toMatch(/^recovered/);
-    expect.soft(JSON.stringify(report).includes('is not privileged'), name).toBe(/greedy|runbook/.test(name));
+    expect.soft(JSON.stringify(report).includes('is not privileged'), name).toBe(name !== 'stack');
+    expect.soft(JSON.stringify(report), name).not.toMatch(/trusted[\w-]*:? has all capabilities/);
   }
 });

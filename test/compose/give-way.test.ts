@@ -19,6 +19,7 @@ import { Shop } from '../own-backup/support/shop.ts';
 import { needs } from '../support/needs.ts';
 import { MAIN } from '../support/program.ts';
 import { outcome, type Project, WEB, writeProject } from './support/projects.ts';
+import { BUILT_IN_PRODUCTION } from './support/single-service.ts';
 
 /** Starts a container that keeps the first processor busy, and asks to be spared by the OOM killer as far as it may. */
 async function startBusy(lab: Lab) {
@@ -41,6 +42,16 @@ async function measureShare(production: Lab, lab: Lab): Promise<number> {
   await sleep(6000);
   const after = await read();
   return (after[0] - before[0]) / (after[0] - before[0] + after[1] - before[1]);
+}
+
+async function listObjects({ host }: Lab): Promise<string[][]> {
+  const { containers, volumes, networks, images } = connect(host);
+  return [
+    (await containers.list({ all: true })).map(({ Id, State }) => `${Id} ${State}`),
+    (await volumes.list()).map(({ Name }) => Name).sort(),
+    (await networks.list()).map(({ Name }) => Name).sort(),
+    (await images.list()).map(({ Id }) => Id).sort(),
+  ];
 }
 
 /** @param start a shell command before the web server @param more of the service */
@@ -82,7 +93,9 @@ describe(
       await docker('context', 'create', 'production', '--docker', `host=${production.host}`);
       await docker('context', 'use', 'production');
       await docker('tag', imageReference(production, 'tools'), 'wiki-web');
-      await docker('run', '--detach', '--network', 'none', 'wiki-web', 'sleep', 'infinity');
+      // A drill of the project `wiki` uses the same names.
+      const names = ['--name', 'wiki-web-1', '--volume', 'wiki_media:/media'];
+      await docker('run', '--detach', '--network', 'none', ...names, 'wiki-web', 'sleep', 'infinity');
     }, 300_000);
     beforeEach(() => {
       vi.stubEnv('DOCKER_CONFIG', join(shop.path, 'docker'));
@@ -119,13 +132,12 @@ describe(
       ).toEqual([]);
     });
 
-    test('a drill that lacks memory or time is inconclusive, and one that lacks data is not', async () => {
+    test('drills only read production, and are inconclusive if they lack memory or time, but not data', async () => {
       const projects = {
-        'good-one': wiki({}),
+        wiki: BUILT_IN_PRODUCTION,
         'own-limit': wiki({}, allocate(200), { mem_limit: '60m', memswap_limit: '60m' }),
         greedy: wiki({}, allocate(1500)),
         'not-up': wiki({ rto: '8s' }, 'sleep 600'),
-        slow: wiki({ rto: '2s' }),
         // An answer counts as wrong once it has been the same for 20 s.
         lossy: wiki({ rto: '60s', expect: [{ http: ':8080/2.jpg' }] }),
       };
@@ -147,13 +159,15 @@ describe(
           ],
           { cwd: shop.path, env: { NO_COLOR: '1' }, reject: false, all: true },
         );
+      const before = await listObjects(production);
       const { all } = await swarmDrill('run', '--no-check');
       const report = async (name: string) =>
         JSON.parse(await readFile(join(shop.path, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
 
       expect(all).toMatch(/at low priority, with at most 998\.4 MB of memory/);
-      expect((await report('good-one')).environment?.isLowPriority).toBe(true);
-      expect(outcome(await report('good-one'))).toMatch(/^recovered/);
+      expect((await report('wiki')).environment?.isLowPriority).toBe(true);
+      expect(JSON.stringify((await report('wiki')).environment)).toContain('the engine of this machine');
+      expect(outcome(await report('wiki'))).toMatch(/^recovered/);
       expect(outcome(await report('own-limit'))).toMatch(/^recovered/);
       expect(await report('greedy')).toMatchObject({
         verdict: 'inconclusive',
@@ -163,8 +177,8 @@ describe(
         verdict: 'inconclusive',
         failure: { code: 'late-at-low-priority' },
       });
-      expect(outcome(await report('slow'))).toMatch(/^inconclusive: .*RTO.* at low priority/);
       expect(outcome(await report('lossy'))).toMatch(/^not-recovered/);
+      expect(await listObjects(production)).toEqual(before);
     });
   },
 );

@@ -71,7 +71,7 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
     return lists.flat().filter(({ Command }) => Command.includes('relay.ts'));
   }
 
-  test.for(['project', 'stack', 'by-hand'])('%s is proven, and still has its data', async (name) => {
+  test.for(['project', 'by-hand'])('%s is proven, and still has its data', async (name) => {
     const report = await run.report(name);
     expect(outcome(report)).toMatch(/^recovered/);
     expect(report.checks).toContainEqual(
@@ -86,12 +86,12 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
   test('no second swarm is left, and the report has the runbook once', async () => {
     const left = await findLabelled(connect(hostOfLab(lab)), DRILL_LABEL);
     expect(Object.values(left).flat().join()).not.toContain('spare');
-    expect(left.networks).toHaveLength(4);
+    expect(left.networks).toHaveLength(3);
     expect((await run.report('by-hand')).runbooks).toHaveLength(1);
   });
 
   test('a wrong token is red, and no token is in what was written or printed', async () => {
-    expectVerdict(await run.report('wrong'), 'not-recovered', {
+    expectVerdict(await run.report('stack'), 'not-recovered', {
       code: 'expectation-not-met',
       params: {
         claim: expect.stringContaining('asked with Authorization'),
@@ -114,6 +114,7 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
     await using first = await open('stack', '--lab', lab);
     await using second = await open('project', 'inner:8080', '--lab', lab);
     expect(second.urlOf('project_web:8080')).not.toBe(first.urlOf('stack_web:8080'));
+    expect(await first.read('stack_web:8080')).toBe('note 1');
     for (const service of ['web', 'admin', 'inner'])
       expect(await second.read(`project_${service}:8080`)).toBe('note 1');
     expect(await swarmDrill('open', 'project', 'iner:8080', '--lab', lab)).toMatchObject({

@@ -2,9 +2,10 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
-import { runDrills } from '../own-backup/support/drills.ts';
-import { Shop } from '../own-backup/support/shop.ts';
-import { PROJECTS, SHOP } from './support/like-stacks.ts';
+import { objectionsOf, runDrills } from '../own-backup/support/drills.ts';
+import { IN_THE_SAFE, Shop } from '../own-backup/support/shop.ts';
+import { expectFinding } from '../support/expected-finding.ts';
+import { PROJECTS, SEVERAL, SHOP } from './support/like-stacks.ts';
 import { outcome, writeProject } from './support/projects.ts';
 
 const shop = await Shop.open();
@@ -45,11 +46,14 @@ const WITH_ENDED_CONTAINER = IN_TYPESCRIPT.replace(
 const OF_BACKUP = `
 import { backupDrill } from 'swarm-drill';
 
-export default backupDrill(${JSON.stringify({ compose: '../project/compose.yml', from: { directory: '../srv/project' }, ...SHOP.drill })});`;
+export default backupDrill(${JSON.stringify({ from: { directory: '../srv/several' }, copies: IN_THE_SAFE, ...SEVERAL.drill })});`;
 
 let reports: Readonly<Record<string, Report>>;
 const outcomeOf = (name: string): string => outcome(reports[name] as Report);
 beforeAll(async () => {
+  // The drills in TypeScript use the files of these two.
+  await writeProject(shop, 'project', SHOP);
+  await writeProject(shop, 'several', SEVERAL);
   const drills: Record<string, string> = {};
   for (const [name, project] of Object.entries(PROJECTS))
     drills[name] = await writeProject(shop, name, project);
@@ -64,20 +68,12 @@ beforeAll(async () => {
   reports = await runDrills(drills);
 });
 
-test('the same application has the same checks as a project and as a stack', () => {
-  const checksOf = (name: string) => reports[name]?.checks.map((check) => `${check.name}: ${check.result}`);
-  expect(outcomeOf('project')).toMatch(/^recovered/);
-  expect(checksOf('project')).toEqual(checksOf('stack'));
+test('a drill in TypeScript recovers a project', () => {
+  expect(outcomeOf('typescript')).toMatch(/^recovered/);
 });
 
-test('the restore in the report has the commands of Compose, and none of a swarm', () => {
-  const text = JSON.stringify(reports['project']?.steps.filter(({ phase }) => phase === 'restore'));
-  expect(text).toContain('docker compose -p project up -d db');
-  expect(text).not.toMatch(/docker stack|com\.docker\.swarm/);
-});
-
-test.each(['load', 'left-out', 'several', 'typescript', 'declared'])('%s: recovers', (name) => {
-  expect(outcomeOf(name)).toMatch(/^recovered/);
+test('two projects that share a network are recovered, by a drill that `backupDrill` declares', () => {
+  expect(outcomeOf('declared')).toMatch(/^recovered/);
 });
 
 test('a container that has ended turns the check of a drill in TypeScript red', () => {
@@ -94,14 +90,19 @@ test('a job that fails is the reason for the service that waits for it, and the 
 
 describe('a project in `stack:`', () => {
   test.each([
-    [
-      'host-name',
-      'Swarm ignores container_name, so web must connect to the service name "cache" instead of the container name "shop-cache"',
-    ],
-    ['tmpfs', 'Swarm ignores tmpfs'],
-    ['quotes', 'Swarm keeps the quotes in the env_file value of POSTGRES_USER, POSTGRES_PASSWORD'],
-  ])('%s: is inconclusive, with what a swarm does in another way', (name, cause) => {
-    expect(outcomeOf(name)).toMatch(/^inconclusive/);
-    expect(outcomeOf(name)).toContain(cause);
+    'Swarm ignores container_name, so web must connect to the service name "cache" instead of the container name "shop-cache"',
+    'Swarm ignores tmpfs',
+  ])('is inconclusive if an expectation fails because %s', (cause) => {
+    expect(outcomeOf('ignored')).toMatch(/^inconclusive/);
+    expectFinding(objectionsOf(reports['ignored'] as Report), {
+      code: 'expectation-may-need-compose',
+      params: { swarmDifference: expect.stringContaining(cause) },
+    });
+  });
+
+  test('is inconclusive if a database does not start because of quotes', () => {
+    expect(outcomeOf('quotes')).toMatch(
+      /^inconclusive.*Swarm keeps the quotes in the env_file value of POSTGRES_USER, POSTGRES_PASSWORD/,
+    );
   });
 });

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
-import { runDrills } from '../own-backup/support/drills.ts';
+import { objectionsOf, runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { Shop } from '../own-backup/support/shop.ts';
-import { expectVerdict } from '../support/expected-finding.ts';
+import { expectFinding, expectVerdict } from '../support/expected-finding.ts';
 import { findingOf } from '../support/findings.ts';
 import { outcome, postgres, type Project, PYTHON, writeProject } from './support/projects.ts';
 
@@ -72,8 +72,8 @@ const project = (password: string, expectations: object[] = []): Project => ({
 
 const PROJECTS = {
   good: project(RIGHT),
+  // Its file also belongs to root.
   outdated: project(OUTDATED, [{ command: 'true', in: 'signs' }]),
-  unreadable: project(RIGHT),
 };
 let reports: Readonly<Record<keyof typeof PROJECTS, Report>>;
 let leaks = 'not looked for';
@@ -84,7 +84,7 @@ beforeAll(async () => {
     drills[name as keyof typeof PROJECTS] = await writeProject(shop, name, one);
     const note = join(shop.data, name, 'media/note.txt');
     await chmod(note, 0o600);
-    if (name !== 'unreadable') await chown(note, 33, 33);
+    if (name === 'good') await chown(note, 33, 33);
   }
   reports = await runDrills(drills, async (directory) => {
     leaks = (await execa('grep', ['-rlE', `${RIGHT}|${OUTDATED}`, directory], { reject: false })).stdout;
@@ -113,8 +113,9 @@ test('writes no password', () => {
   expect(leaks).toBe('');
 });
 
-test('files that only root can read are inconclusive if a worker needs them', () => {
-  expectVerdict(reports.unreadable, 'inconclusive', {
+test('files that only root can read are a doubt if a worker needs them', () => {
+  expectFinding(objectionsOf(reports.outdated), {
+    is: 'doubt',
     code: 'workers-cannot-read-files',
     subject: 'media',
     params: { service: 'web', user: '33:33' },

@@ -1,4 +1,4 @@
-// Five projects of different shapes: each is restored from its backup.
+// Two projects with many of the features of Compose: each is restored from its backup.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
@@ -21,15 +21,21 @@ test.each(Object.keys(SHAPES))('%s: recovers', (name) => {
 });
 
 test('the report lists what the lab has changed, and nothing for a project that runs as it is', () => {
-  expect(reports['network']?.stored?.differences).toEqual([
+  expect(reports['adapted']?.stored?.differences.toSorted()).toEqual([
+    'mirror: uses its own network instead of sharing the network of tunnel',
     'own: has no IPv6',
+    'tunnel: not started, because the drill leaves it out',
     'vpn: has no device /dev/ttyUSB0',
-    'vpn: port 8080 is open on 127.0.0.1, not on 192.0.2.7',
-  ]);
-  expect(reports['built']?.stored?.differences).toEqual([
+    'vpn: port 8081 is open on 127.0.0.1, not on 192.0.2.7',
     'web: its image was built in the lab, and is not the one that production runs',
   ]);
-  expect(reports['binds']?.stored?.differences).toEqual([]);
+  expect(reports['unchanged']?.stored?.differences).toEqual([]);
+});
+
+test('the restore in the report has the commands of Compose, and none of a swarm', () => {
+  const text = JSON.stringify(reports['adapted']?.steps.filter(({ phase }) => phase === 'restore'));
+  expect(text).toContain('docker compose -p shop up -d db');
+  expect(text).not.toMatch(/docker stack|com\.docker\.swarm/);
 });
 
 test('no report has a password', () => {

@@ -13,8 +13,19 @@ import { outcome, type Project, writeProject } from './support/projects.ts';
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
 
-const project = (start: string, drill: Project['drill'], app: object = slowService): Project => ({
-  files: { 'compose.yml': { services: { app, files }, volumes: { media: null } } },
+/** Slow whenever it has its data. */
+const unasked = {
+  ...slowService,
+  command: [
+    'sh',
+    '-c',
+    `test ! -e /media/start || ${STARTS.slow}; exec python3 -B -m http.server 8080 --directory /media`,
+  ],
+  ports: ['8081:8080'],
+};
+
+const project = (start: string, drill: Project['drill'], services: object): Project => ({
+  files: { 'compose.yml': { services: { ...services, files }, volumes: { media: null } } },
   backup: { 'media/note.txt': 'a note', 'media/start': start },
   drill: { restore: { media: { files: '/media' } }, expect: [NOTE], ...drill },
 });
@@ -28,20 +39,23 @@ async function night(name: string, ...flags: string[]): Promise<Report & { reado
   return { ...(JSON.parse(report) as Report), seconds: durationMs / 1000 };
 }
 
-test('waits for an expectation until a longer --rto than the file has', async () => {
+test('waits for slow services, with or without an expectation, until a longer --rto than the file has', async () => {
   const expectations = [{ ...NOTE, http: 'app:8080/note.txt' }];
-  await writeProject(shop, 'asked', project('sleep 25', { rto: '15s', expect: expectations }));
+  await writeProject(
+    shop,
+    'asked',
+    project('sleep 25', { rto: '15s', expect: expectations }, { app: slowService, unasked }),
+  );
   expect(outcome(await night('asked', '--rto', '1h'))).toMatch(/^recovered/);
   expect(outcome(await night('asked'))).toMatch(/^not-recovered: .*the RTO of 15.0 s is over/);
 });
 
-test('waits for a slow service that no expectation asks', async () => {
-  await writeProject(shop, 'unasked', project(STARTS.slow, {}));
-  expect(outcome(await night('unasked'))).toMatch(/^recovered/);
-});
-
 test('does not wait for the RTO if a service also fails on empty volumes', async () => {
-  await writeProject(shop, 'offline', project('', { rto: '4h' }, { ...slowService, command: STARTS.hangs }));
+  await writeProject(
+    shop,
+    'offline',
+    project('', { rto: '4h' }, { app: { ...slowService, command: STARTS.hangs } }),
+  );
   expect(outcome(await night('offline', '--rto', '60'))).toMatch(/^recovered/);
   const second = await night('offline');
   expect(outcome(second)).toMatch(/^recovered/);

@@ -1,4 +1,4 @@
-// A project, a stack and a runbook whose application requires a token.
+// A project, a stack and a runbook whose application requires a token. The drill of the stack has the wrong one.
 import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { type Project, PYTHON } from './projects.ts';
 
@@ -45,7 +45,7 @@ export const KEPT = {
   stack: {
     files: { 'stack.yml': compose('18080:8080') },
     backup,
-    drill: { stack: { stack: '../stack/stack.yml' }, ...asking('RIGHT') },
+    drill: { stack: { stack: '../stack/stack.yml' }, ...asking('WRONG') },
   },
   'by-hand': {
     files: { 'compose.yml': compose('18080:8080'), 'restore.sh': RUNBOOK },
@@ -55,10 +55,5 @@ export const KEPT = {
       restore: { '/srv/backup': { files: '/media' } },
       runbook: { run: '../by-hand/restore.sh', place: { '/srv/by-hand': '../by-hand' } },
     },
-  },
-  wrong: {
-    files: { 'compose.yml': compose('18080:8080') },
-    backup,
-    drill: asking('WRONG'),
   },
 } satisfies Record<string, Project>;

@@ -19,23 +19,29 @@ const onlyFiles = (services: object, drill: Project['drill'] = {}): Project => (
   drill: { restore: { media: { files: '/media' } }, expect: [PICTURE], ...drill },
 });
 
+export const SEVERAL: Project = {
+  files: {
+    'cache.yml': {
+      services: { cache: { ...web, networks: ['shared'] } },
+      networks: { shared: { name: 'shared' } },
+    },
+    'compose.yml': {
+      services: {
+        web: { ...media, networks: ['shared'], environment: { DB_HOST: 'cache', DB_PORT: '8080' } },
+      },
+      networks: { shared: { external: true } },
+      volumes: { media: { external: true } },
+    },
+  },
+  backup: SHOP.backup,
+  drill: {
+    ...onlyFiles({}).drill,
+    compose: { base: '../several/cache.yml', site: '../several/compose.yml' },
+  },
+};
+
 const idle = { image: PYTHON, init: true, command: ['sleep', 'infinity'] };
 export const PROJECTS: Readonly<Record<string, Project>> = {
-  project: SHOP,
-  stack: { ...SHOP, drill: { ...SHOP.drill, stack: { project: '../stack/compose.yml' } } },
-  load: {
-    ...onlyFiles(
-      { web: { ...media, environment: { TO: '/media/1.jpg' } } },
-      { restore: { web: { load: '/media/1.jpg', with: 'cat >"$TO"', stopped: true } } },
-    ),
-  },
-  'left-out': onlyFiles(
-    {
-      vpn: { image: 'registry.example/vpn' },
-      web: { ...web, volumes: ['media:/media'], network_mode: 'service:vpn' },
-    },
-    { 'leave-out': { vpn: 'it needs its provider' }, expect: [{ ...PICTURE, http: 'web:8080/1.jpg' }] },
-  ),
   'failed-job': onlyFiles(
     {
       job: { image: PYTHON, command: ['sh', '-c', 'echo permission denied >&2; exit 3'] },
@@ -45,43 +51,23 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     },
     { expect: [PICTURE, { in: 'other', command: 'true' }] },
   ),
-  several: {
-    files: {
-      'cache.yml': {
-        services: { cache: { ...web, networks: ['shared'] } },
-        networks: { shared: { name: 'shared' } },
-      },
-      'compose.yml': {
-        services: {
-          web: { ...media, networks: ['shared'], environment: { DB_HOST: 'cache', DB_PORT: '8080' } },
-        },
-        networks: { shared: { external: true } },
-        volumes: { media: { external: true } },
-      },
-    },
-    backup: SHOP.backup,
-    drill: {
-      ...onlyFiles({}).drill,
-      compose: { base: '../several/cache.yml', site: '../several/compose.yml' },
-    },
-  },
-  'host-name': onlyFiles(
+  ignored: onlyFiles(
     {
       cache: { ...web, container_name: 'shop-cache' },
       web: { ...media, environment: { DB_HOST: 'shop-cache', DB_PORT: '8080' } },
-    },
-    { stack: { shop: '../host-name/compose.yml' } },
-  ),
-  tmpfs: onlyFiles(
-    {
-      web: {
+      locked: {
         ...media,
+        ports: ['8081:8080'],
         read_only: true,
         tmpfs: ['/tmp'],
         command: ['sh', '-c', 'echo >/tmp/pid && sleep infinity'],
       },
     },
-    { stack: { shop: '../tmpfs/compose.yml' }, rto: '40s' },
+    {
+      stack: { shop: '../ignored/compose.yml' },
+      expect: [PICTURE, { ...PICTURE, http: ':8081/1.jpg' }],
+      rto: '40s',
+    },
   ),
   quotes: {
     files: {

@@ -1,4 +1,4 @@
-// Projects with one service, which both drill tests and the restore forecast test use.
+// Projects with one service.
 import { execa } from 'execa';
 import type { Shop } from '../../own-backup/support/shop.ts';
 import { postgres, type Project, WEB } from './projects.ts';
