@@ -9,7 +9,7 @@ import { openArtifactStore, type ArtifactStore } from './artifact-store.ts';
 import { openTestSite, type TestSite } from './volumes.ts';
 
 /** The site of a test file. Its members may be used in hooks and tests only. */
-export interface MethodLab<Prepared> extends Pick<TestSite, 'swarm' | 'volume' | 'replaceNode'> {
+export interface MethodLab<Prepared> extends Pick<TestSite, 'swarm' | 'volume'> {
   /** What `prepare` returned. */
   readonly prepared: Prepared;
   /** Empty at the beginning of each test. */
@@ -49,7 +49,6 @@ export function useMethodLab<Prepared = void>(
       return opened(kept);
     },
     volume: (name) => opened(site).volume(name),
-    replaceNode: () => opened(site).replaceNode(),
   };
 }
 
@@ -112,16 +111,6 @@ export const interruptedBy = (shelf: ArtifactStore, action: () => Promise<unknow
   ...shelf.writer,
   put: (file, content) => shelf.writer.put(file, pausedAfterFirst(content, action)),
 });
-
-/** As `interruptedBy`, and then the vault is full. */
-export const fullAfter = (
-  shelf: ArtifactStore,
-  action: () => Promise<unknown> = async () => {},
-): ArtifactWriter =>
-  interruptedBy(shelf, async () => {
-    await action();
-    throw vaultFull();
-  });
 
 const pausedAfterFirst = (content: Readable, action: () => Promise<unknown>): Readable =>
   content.compose(async function* (chunks: AsyncIterable<Buffer>) {

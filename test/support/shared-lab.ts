@@ -1,6 +1,6 @@
 // Global set-up of a project that shares a lab: opens it for all its files, and passes it to their workers.
 import type { TestProject } from 'vitest/node';
-import { mariadbImage, mysqlImage, workloadImages } from '../../fixtures/images/recipes.ts';
+import { mysqlImage, workloadImages } from '../../fixtures/images/recipes.ts';
 import type { LabFacts } from '../../src/lab/lab.ts';
 import { openLab } from '../../src/lab/open.ts';
 import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
@@ -18,10 +18,7 @@ export default async function shareLab(project: TestProject): Promise<() => Prom
   const runs = (...areas: string[]): boolean =>
     selected.some((file) => areas.some((area) => file.includes(`/test/${area}`)));
   const lab = await openLab({
-    images: [
-      ...workloadImages,
-      ...(runs('methods/mariadb/', 'methods/dumps/') ? [mariadbImage, mysqlImage] : []),
-    ],
+    images: [...workloadImages, ...(runs('methods/mariadb/') ? [mysqlImage] : [])],
     engineVersions: runs('scenarios/versions', 'facts/') ? ENGINE_VERSIONS : [],
     progress: (doing) => console.error(`lab: ${doing}`),
   }).catch((cause: unknown) => {

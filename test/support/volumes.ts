@@ -20,28 +20,18 @@ const SEEDER = join(import.meta.dirname, '../../fixtures/ledger/seed-files.py');
 const IDLE = 'import signal; signal.signal(signal.SIGTERM, lambda *_: exit(0)); signal.pause()';
 
 export interface TestSite extends AsyncDisposable {
-  /** The current swarm. */
   readonly swarm: Swarm;
   readonly volume: (name: string) => Volume;
-  /** Destroys the node with its disk, and starts a new one. */
-  replaceNode(): Promise<void>;
 }
 
 /** Starts a swarm of one node. */
 export async function openTestSite(drill: string): Promise<TestSite> {
   const scope = new Scope();
   const site = await Site.open({ lab: inject('lab'), run: `test-${process.pid}`, drill, scope });
-  const start = () => Swarm.start(site, { managers: 1, workers: 0 });
-  let swarm = await start();
+  const swarm = await Swarm.start(site, { managers: 1, workers: 0 });
   return {
-    get swarm() {
-      return swarm;
-    },
+    swarm,
     volume: (name) => ({ swarm, node: swarm.node('manager-1'), name }),
-    async replaceNode() {
-      await Promise.all(swarm.nodes.map((node) => node.destroy()));
-      swarm = await start();
-    },
     [Symbol.asyncDispose]: () => scope[Symbol.asyncDispose](),
   };
 }
@@ -84,14 +74,13 @@ export interface UserOptions {
   /** Waits until it runs. Default true. */
   readonly wait?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
-  readonly containerLabels?: Readonly<Record<string, string>>;
 }
 
 /** Starts a service whose tasks mount the volume at /srv and do not write to it. */
 export async function startUser(
   { swarm, name }: Volume,
   service: string,
-  { replicas = 2, global = false, driver, labels = {}, containerLabels = {}, wait = true }: UserOptions = {},
+  { replicas = 2, global = false, driver, labels = {}, wait = true }: UserOptions = {},
 ): Promise<void> {
   const { engine } = await swarm.manager();
   await engine.services.create({
@@ -101,7 +90,6 @@ export async function startUser(
       ContainerSpec: {
         Image: swarm.imageOf('tools'),
         Command: ['python3', '-c', IDLE],
-        Labels: { ...containerLabels },
         Mounts: [
           {
             Type: 'volume',

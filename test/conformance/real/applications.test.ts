@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { LocalDatabase } from '../../support/local-database.ts';
 import { needs } from '../../support/needs.ts';
 import { Host } from '../support/host.ts';
-import { fillFromCache, query, run } from './cached-server.ts';
+import { fillFromCache, query } from './cached-server.ts';
 import { GITEA, MEDIAWIKI, migratedServer, migratedSqlite, SYNAPSE } from './migrations.ts';
 import { expectPass, roundTrip } from './round-trip.ts';
 
@@ -27,52 +27,39 @@ const ACCOUNT = "GRANT ALL ON shop.* TO app@'%' IDENTIFIED BY 'app-secret'";
 
 /** `tables` is a lower bound, which shows that the migrations have run. */
 const APPLICATIONS = [
-  { name: 'Gitea', application: GITEA, tables: 100, kinds: ['postgres', 'mariadb'], more: ['micromamba'] },
-  { name: 'MediaWiki', application: MEDIAWIKI, tables: 50, kinds: ['postgres', 'mariadb'], more: [] },
-  { name: 'Synapse', application: SYNAPSE, tables: 150, kinds: ['postgres'], more: [] },
+  { name: 'Gitea', application: GITEA, tables: 100, kind: 'mariadb', more: ['micromamba'] },
+  { name: 'MediaWiki', application: MEDIAWIKI, tables: 50, kind: 'mariadb', more: [] },
+  { name: 'Synapse', application: SYNAPSE, tables: 150, kind: 'postgres', more: [] },
 ] as const;
 
-for (const { name, application, tables, kinds, more } of APPLICATIONS)
+for (const { name, application, tables, kind, more } of APPLICATIONS)
   describe(name, needs('root', 'unshare', 'apt-get', ...more), () => {
-    for (const kind of kinds)
-      test(`a plain dump of ${SERVERS[kind].need} passes`, needs(SERVERS[kind].need), async () => {
-        await using source = await LocalDatabase.start(kind);
-        await using target = await LocalDatabase.start(kind);
-        await fillFromCache(source, migratedServer(application, kind));
-        if (kind === 'mariadb') for (const server of [source, target]) query(server, ACCOUNT);
-        expect(Number(query(source, SERVERS[kind].countTables))).toBeGreaterThan(tables);
+    test(`a plain dump of ${SERVERS[kind].need} passes`, needs(SERVERS[kind].need), async () => {
+      await using source = await LocalDatabase.start(kind);
+      await using target = await LocalDatabase.start(kind);
+      await fillFromCache(source, migratedServer(application, kind));
+      if (kind === 'mariadb') for (const server of [source, target]) query(server, ACCOUNT);
+      expect(Number(query(source, SERVERS[kind].countTables))).toBeGreaterThan(tables);
 
-        const results = await roundTrip(source, target, SERVERS[kind]);
-
-        expectPass(results);
-      });
-
-    test('a plain dump of SQLite passes', needs('sqlite3'), async () => {
-      await using host = await Host.start('files');
-
-      const results = await host.drill({
-        seed: `install --mode=644 '${await migratedSqlite(application)}'/shop.sqlite* data/
-          test "$(sqlite3 data/shop.sqlite "SELECT count(*) FROM sqlite_schema WHERE type = 'table'")" -gt ${tables}`,
-        backup: `sqlite3 data/shop.sqlite .dump >shop.sql; tar --format=posix --exclude='shop.sqlite*' -C data -cf data.tar .`,
-        restore: 'tar -C data -xf data.tar; sqlite3 -bail data/shop.sqlite <shop.sql',
-      });
+      const results = await roundTrip(source, target, SERVERS[kind]);
 
       expectPass(results);
     });
   });
 
 test(
-  'mariadb-dump without --databases loses the collation that Gitea sets',
-  needs('root', 'unshare', 'apt-get', 'micromamba', 'MariaDB'),
+  "a plain dump of Synapse's SQLite database passes",
+  needs('root', 'unshare', 'apt-get', 'sqlite3'),
   async () => {
-    await using source = await LocalDatabase.start('mariadb');
-    await using target = await LocalDatabase.start('mariadb');
-    await fillFromCache(source, migratedServer(GITEA, 'mariadb'));
+    await using host = await Host.start('files');
 
-    run(target, ['mariadb', 'shop'], run(source, ['mariadb-dump', 'shop']));
+    const results = await host.drill({
+      seed: `install --mode=644 '${await migratedSqlite(SYNAPSE)}'/shop.sqlite* data/
+          test "$(sqlite3 data/shop.sqlite "SELECT count(*) FROM sqlite_schema WHERE type = 'table'")" -gt 150`,
+      backup: `sqlite3 data/shop.sqlite .dump >shop.sql; tar --format=posix --exclude='shop.sqlite*' -C data -cf data.tar .`,
+      restore: 'tar -C data -xf data.tar; sqlite3 -bail data/shop.sqlite <shop.sql',
+    });
 
-    const isCaseSensitive =
-      "CREATE TABLE later AS SELECT 1 AS id; ALTER TABLE later ADD name text DEFAULT 'a'; SELECT name <> 'A' FROM later";
-    expect([source, target].map((server) => query(server, isCaseSensitive))).toEqual(['1', '0']);
+    expectPass(results);
   },
 );

@@ -30,14 +30,16 @@ const ACCOUNT = { postgres: 'owner', mariadb: 'migrations' };
 const PASSWORD = 'only-for-migrations';
 const NOBODY = 65_534;
 
+/** Its migration is for MariaDB. */
 export const GITEA: Application = {
   image: GITEA_IMAGE.base,
-  migration(engine) {
-    const database = {
-      postgres: ['DB_TYPE = postgres', 'HOST = /mnt', `USER = ${ACCOUNT.postgres}`],
-      mariadb: ['DB_TYPE = mysql', 'HOST = /mnt/socket', `USER = ${ACCOUNT.mariadb}`, `PASSWD = ${PASSWORD}`],
-      sqlite: ['DB_TYPE = sqlite3', 'PATH = /srv/shop.sqlite'],
-    }[engine];
+  migration() {
+    const database = [
+      'DB_TYPE = mysql',
+      'HOST = /mnt/socket',
+      `USER = ${ACCOUNT.mariadb}`,
+      `PASSWD = ${PASSWORD}`,
+    ];
     const settings = ['RUN_USER = nobody', '[security]', 'INSTALL_LOCK = true', '[database]', 'NAME = shop'];
     const gitea = ['gitea', '--work-path=/srv', '--config=/srv/app.ini'];
     const owner = ['--admin', '--username=owner', `--password=${PASSWORD}`, '--email=owner@example.org'];
@@ -51,20 +53,11 @@ export const GITEA: Application = {
   },
 };
 
-const { base: wiki } = MEDIAWIKI_IMAGE;
-
+/** Its migration is for MariaDB. */
 export const MEDIAWIKI: Application = {
-  image: {
-    ...wiki,
-    role: 'mediawiki-drivers',
-    debian: { ...wiki.debian, packages: [...wiki.debian.packages, 'php-pgsql', 'php-sqlite3'] },
-  },
-  migration(engine) {
-    const database = {
-      postgres: ['--dbtype=postgres', '--dbserver=/mnt', `--dbuser=${ACCOUNT.postgres}`],
-      mariadb: ['--dbtype=mysql', '--dbserver=localhost:/mnt/socket', `--dbuser=${ACCOUNT.mariadb}`],
-      sqlite: ['--dbtype=sqlite', '--dbpath=/srv'],
-    }[engine];
+  image: MEDIAWIKI_IMAGE.base,
+  migration() {
+    const database = ['--dbtype=mysql', '--dbserver=localhost:/mnt/socket', `--dbuser=${ACCOUNT.mariadb}`];
     const maintain = ['php', '/var/www/html/maintenance/run.php'];
     const site = [
       '--server=https://wiki.example.org',

@@ -93,23 +93,12 @@ const GOOD = [
     backup: "pg_dumpall | grep -vx 'CREATE ROLE owner;' >all.sql",
     restore: 'dropdb shop; sql postgres <all.sql',
   }),
-  good('varchar IN (…) in a check', dump(CHECK)),
-  good('varchar IN (…) in a generated column', dump(GENERATED)),
-  good('varchar IN (…) in a partial index', dump(INDEX)),
-  good('varchar IN (…) in a view', dump(VIEW)),
-  good('varchar IN (…) in a policy', dump(POLICY)),
-  good('varchar IN (…) in a trigger', dump(TRIGGER)),
   good(
-    'varchar IN (…) in a domain',
-    dump("CREATE DOMAIN state AS varchar(9) CHECK (VALUE IN ('new', 'paid'));"),
-  ),
-  good(
-    'varchar IN (…) in an SQL function',
-    dump(`CREATE FUNCTION is_open(status varchar) RETURNS boolean RETURN ${IS_OPEN};`),
-  ),
-  good(
-    'BETWEEN inside AND, which a restore flattens',
-    dump("ALTER TABLE orders ADD CHECK (id BETWEEN 1 AND 99 AND note <> '');"),
+    'varchar IN (…) in every kind of expression, and BETWEEN inside AND, which a restore flattens',
+    dump(`${CHECK} ${GENERATED} ${INDEX} ${VIEW} ${POLICY} ${TRIGGER}
+      CREATE DOMAIN state AS varchar(9) CHECK (VALUE IN ('new', 'paid'));
+      CREATE FUNCTION is_open(status varchar) RETURNS boolean RETURN ${IS_OPEN};
+      ALTER TABLE orders ADD CHECK (id BETWEEN 1 AND 99 AND note <> '');`),
   ),
   good(
     'a parent table that gained a column',

@@ -1,13 +1,12 @@
 // Keys, passwords and secret values: while and after each of these methods runs, they appear nowhere that others could read.
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { Ledger, ledger } from '../../../fixtures/ledger/ledger.ts';
+import { type Ledger, ledger } from '../../../fixtures/ledger/ledger.ts';
 import { createStackRepository } from '../../../fixtures/stack-repository.ts';
 import { sessions, type Sessions } from '../../../fixtures/sessions/sessions.ts';
 import { connect, clientAt, clientInside } from '../../../src/lab/engine/connect.ts';
 import type { Account } from '../../../src/model/account.ts';
 import { gitStack } from '../../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
 import type { Method } from '../../../src/model/method.ts';
-import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import {
   createAgeIdentity,
   sealSecrets,
@@ -170,14 +169,5 @@ test("Valkey's snapshot: not its password", async () => {
   await expectNoLeak({ said: 'valkey-server', inspected: 'valkey-server' }, async () => {
     const point = await vault.keep(recordSecrets(valkeyRdb()), store);
     await point.restoreInto({ ...(await store.volume()), name: 'restored' });
-  });
-});
-
-test("Postgres' dump: not a password of a role", async () => {
-  await fresh.git.label('manager-1', ledger.labels);
-  await fresh.git.converged(undefined, ['ledger_database']);
-  await expectNoLeak({ said: 'postgres', inspected: 'postgres' }, async () => {
-    const point = await vault.keep(recordSecrets(postgresDump()), shop.database);
-    await point.restoreInto(new Ledger(fresh.git).database);
   });
 });

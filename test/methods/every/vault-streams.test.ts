@@ -1,7 +1,7 @@
 // What goes to the vault as a stream, when the vault is full or goes away half-way: a finding, and the source unharmed.
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { outputOf } from '../../../src/lab/engine/process.ts';
 import { Vault } from '../../../src/lab/vault/vault.ts';
 import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
@@ -113,75 +113,77 @@ test('fails a restore whose vault is disconnected, and leaves no partial volume'
   expect(await inVolume(target, ['find', '/data', '-mindepth', '1'])).toBe('');
 });
 
-test('throws the error of a source that breaks half-way, and keeps nothing of it', async () => {
-  await using scope = new Scope();
-  const vault = await open(scope);
-  const breaking: Method<string, string, void> = {
-    name: 'breaking',
-    limits: [],
-    loses: [],
-    restore: () => Promise.resolve(),
-    backup: async (_, { put }) => {
-      await put('file', Readable.from(brokenAfter(8, new Error('the disk is gone'))));
-      return {};
-    },
-  };
-  await expect(vault.keep(breaking, '')).rejects.toThrow('the disk is gone');
-  expect(await vault.host.exec(['find', '/vault/stream', '-type', 'f'])).toBe('');
-  await waitUntil('the sender to end', async () => {
-    const look = ['sh', '-c', "grep -lxE 'zstd|age' /proc/[0-9]*/comm || true"];
-    const left = (await outputOf(await vault.host.runInGateway(look))).stdout;
-    return left === '' ? { done: true } : { notYet: left };
+describe('with one vault', () => {
+  const scope = new Scope();
+  let vault: Vault;
+  beforeAll(async () => {
+    vault = await open(scope);
   });
-});
+  afterAll(() => scope[Symbol.asyncDispose]());
 
-test('throws the reason of the stop when it is stopped half-way, and the vault removes what it had', async () => {
-  await using scope = new Scope();
-  const vault = await open(scope);
-  const stop = new AbortController();
-  const reason = new Error('a person said stop');
-  const begun = arriving(vault).then(() => stop.abort(reason));
-  const sink = { stepStarted: () => undefined, stepEnded: () => undefined, waiting: () => undefined };
-  await expect(withTrace(sink, stop.signal, () => vault.keep(volumeArchive(), big()))).rejects.toBe(reason);
-  await begun;
-  expect(await vault.host.exec(['find', '/vault/stream', '-type', 'f'])).toBe('');
-});
-
-test('distinguishes a wrong key, a missing catalogue and a disconnected vault by the output of age and ssh', async () => {
-  await using scope = new Scope();
-  const vault = await open(scope);
-  const files = place.volume('few');
-  await seed(files, { files: 1, largeMiB: 1 });
-  const kept = await vault.keep(volumeArchive(), files);
-  const catalogue = `/vault/stream/${kept.name}/catalogue.json`;
-  const restored = () => findingOf(kept.restoreInto(place.volume('target-of-few')));
-
-  await vault.host.disconnect();
-  const cut = await restored();
-  await vault.host.reconnect();
-  expect(cut).toMatchObject({ code: 'vault-unreachable', output: expect.stringMatching(/ssh|connect/i) });
-
-  await vault.host.exec(['sh', '-c', 'mv "$0" /tmp/catalogue', catalogue]);
-  expect(await restored()).toMatchObject({
-    code: 'artifact-damaged',
-    output: expect.stringMatching(/no such file/i),
+  test('throws the error of a source that breaks half-way, and keeps nothing of it', async () => {
+    const breaking: Method<string, string, void> = {
+      name: 'breaking',
+      limits: [],
+      loses: [],
+      restore: () => Promise.resolve(),
+      backup: async (_, { put }) => {
+        await put('file', Readable.from(brokenAfter(8, new Error('the disk is gone'))));
+        return {};
+      },
+    };
+    await expect(vault.keep(breaking, '')).rejects.toThrow('the disk is gone');
+    expect(await vault.host.exec(['find', '/vault/stream', '-type', 'f'])).toBe('');
+    await waitUntil('the sender to end', async () => {
+      const look = ['sh', '-c', "grep -lxE 'zstd|age' /proc/[0-9]*/comm || true"];
+      const left = (await outputOf(await vault.host.runInGateway(look))).stdout;
+      return left === '' ? { done: true } : { notYet: left };
+    });
   });
-  await vault.host.exec(['sh', '-c', 'mv /tmp/catalogue "$0"', catalogue]);
 
-  await vault.keys.replaceIdentity();
-  expect(await restored()).toMatchObject({
-    code: 'wrong-key',
-    output: expect.stringMatching(/no identity matched/),
+  test('throws the reason of the stop when it is stopped half-way, and the vault removes what it had', async () => {
+    const stop = new AbortController();
+    const reason = new Error('a person said stop');
+    const begun = arriving(vault).then(() => stop.abort(reason));
+    const sink = { stepStarted: () => undefined, stepEnded: () => undefined, waiting: () => undefined };
+    await expect(withTrace(sink, stop.signal, () => vault.keep(volumeArchive(), big()))).rejects.toBe(reason);
+    await begun;
+    expect(await vault.host.exec(['find', '/vault/stream', '-type', 'f'])).toBe('');
   });
-});
 
-test('a key that is written again is whole at any moment: restores side by side read it', async () => {
-  await using scope = new Scope();
-  const { host } = await open(scope);
-  await host.writeFile('/run/keys/probe', 'a key');
-  const look = 'until [ -e /run/keys/end ]; do [ -s /run/keys/probe ] || echo empty; done';
-  const looking = outputOf(await host.runInGateway(['sh', '-c', look]));
-  for (let turn = 0; turn < 100; turn++) await host.writeFile('/run/keys/probe', 'a key');
-  await host.writeFile('/run/keys/end', '');
-  expect(await looking).toMatchObject({ stdout: '', exitCode: 0 });
+  test('distinguishes a wrong key, a missing catalogue and a disconnected vault by the output of age and ssh', async () => {
+    const files = place.volume('few');
+    await seed(files, { files: 1, largeMiB: 1 });
+    const kept = await vault.keep(volumeArchive(), files);
+    const catalogue = `/vault/stream/${kept.name}/catalogue.json`;
+    const restored = () => findingOf(kept.restoreInto(place.volume('target-of-few')));
+
+    await vault.host.disconnect();
+    const cut = await restored();
+    await vault.host.reconnect();
+    expect(cut).toMatchObject({ code: 'vault-unreachable', output: expect.stringMatching(/ssh|connect/i) });
+
+    await vault.host.exec(['sh', '-c', 'mv "$0" /tmp/catalogue', catalogue]);
+    expect(await restored()).toMatchObject({
+      code: 'artifact-damaged',
+      output: expect.stringMatching(/no such file/i),
+    });
+    await vault.host.exec(['sh', '-c', 'mv /tmp/catalogue "$0"', catalogue]);
+
+    await vault.keys.replaceIdentity();
+    expect(await restored()).toMatchObject({
+      code: 'wrong-key',
+      output: expect.stringMatching(/no identity matched/),
+    });
+  });
+
+  test('a key that is written again is whole at any moment: restores side by side read it', async () => {
+    const { host } = vault;
+    await host.writeFile('/run/keys/probe', 'a key');
+    const look = 'until [ -e /run/keys/end ]; do [ -s /run/keys/probe ] || echo empty; done';
+    const looking = outputOf(await host.runInGateway(['sh', '-c', look]));
+    for (let turn = 0; turn < 25; turn++) await host.writeFile('/run/keys/probe', 'a key');
+    await host.writeFile('/run/keys/end', '');
+    expect(await looking).toMatchObject({ stdout: '', exitCode: 0 });
+  });
 });

@@ -1,19 +1,27 @@
-// Copies of a real Postgres server: what comes back, and what is reported when it fails.
+// Copies of a real Postgres server and of a standby: what is restored, and what is reported when it fails.
 import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { failureOf, filesIn, finding, fullDuring, fullVault } from '../../support/method-lab.ts';
 import { PASSWORDS, PostgresServer } from '../../support/postgres-server.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 
+const START = 'chown postgres /archive';
+const WARNING = /^pg_db: is a standby without a connection to its primary: its last transaction is from /;
+
 const scope = new Scope();
 let server: PostgresServer;
+let isStandby = false;
 
 beforeAll(async () => {
-  server = await PostgresServer.start('base-backup');
+  server = await PostgresServer.start('base-backup', {
+    change: (stack) =>
+      isStandby ? stack.replace(START, `${START} && touch /var/lib/postgresql/data/standby.signal`) : stack,
+  });
   await server.sql('CREATE TABLE marks (id int PRIMARY KEY, at timestamptz DEFAULT clock_timestamp())');
   await server.sql('GRANT SELECT ON marks TO reader');
   await server.sql('ALTER SYSTEM SET work_mem = 12345');
@@ -63,17 +71,6 @@ test('refuses a base backup with a changed byte, and leaves the volume empty', a
   expect(await filesIn(server.volume('damaged'))).toBe('');
 });
 
-test('refuses a truncated base backup, and leaves the volume empty', async () => {
-  const { place, artifact } = await backUp();
-  const tar = await readFile(place.path('base.tar'));
-  await writeFile(place.path('base.tar'), tar.subarray(0, tar.length / 2));
-  expect(await failureOf(postgresBaseBackup().restore(artifact, server.volume('damaged')))).toMatchObject({
-    ...finding('tar-failed'),
-    output: expect.stringContaining('Unexpected EOF in archive'),
-  });
-  expect(await filesIn(server.volume('damaged'))).toBe('');
-});
-
 test('reports a server that is killed during a base backup, and the server runs again', async () => {
   const put = async (_file: string, content: Readable): Promise<void> => {
     await server.kill();
@@ -97,4 +94,35 @@ test('leaves no base backup running when the vault refuses half-way', async () =
   const refused = postgresBaseBackup().backup(server.source(), fullDuring('base.tar', place));
   expect(await failureOf(refused)).toMatchObject(finding('vault-refused'));
   await server.clientsEnded();
+});
+
+// It can't write, and may be behind its primary.
+describe('a standby', () => {
+  beforeAll(async () => {
+    await server.createDatabase(
+      'shop',
+      'CREATE TABLE marks AS SELECT 1 AS id; CREATE UNLOGGED TABLE sessions AS SELECT 2 AS id',
+    );
+    isStandby = true;
+    await server.deploy();
+  });
+
+  test('dumps a standby, and says that it has lost its primary', async () => {
+    await using store = await openArtifactStore();
+    expect(await postgresDump().backup(server.source('shop'), store.writer)).toMatchObject({
+      tables: { 'public.marks': 1 },
+      warnings: [expect.stringMatching(WARNING)],
+    });
+  });
+
+  test('copies a standby, whose copy starts as a primary', async () => {
+    await using store = await openArtifactStore();
+    const metadata = await postgresBaseBackup().backup(server.source(), store.writer);
+    expect(metadata).toMatchObject({ standby: true, warnings: [expect.stringMatching(WARNING)] });
+    await server.lose('pg_data', 'pg_archive');
+    await postgresBaseBackup().restore(store.reader(metadata), server.volume('pg_data'));
+    isStandby = false;
+    await server.deploy();
+    expect(await server.sql('INSERT INTO marks VALUES (3); SELECT count(*) FROM marks', 'shop')).toBe('2');
+  });
 });

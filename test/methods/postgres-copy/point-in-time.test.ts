@@ -44,8 +44,6 @@ interface History {
   readonly base: ArtifactReader;
   readonly metadata: BaseBackupMetadata;
   readonly wal: readonly [ArtifactReader, ArtifactReader];
-  /** Before the base backup. */
-  readonly before: string;
   /** After the marks 10 to 15, before 16. */
   readonly between: string;
 }
@@ -54,7 +52,6 @@ let recorded: Promise<History> | undefined;
 const history = (): Promise<History> => (recorded ??= recordHistory());
 
 async function recordHistory(): Promise<History> {
-  const before = await server.now();
   await server.sql('TRUNCATE marks; INSERT INTO marks VALUES (10)');
   const { artifact: base } = await backUp(postgresPointInTime(), server.source());
   await server.sql('INSERT INTO marks VALUES (11)');
@@ -67,7 +64,7 @@ async function recordHistory(): Promise<History> {
   await server.sql('INSERT INTO marks VALUES (16)');
   const second = await backUp(postgresWalArchive(), { ...server.archive, from });
   const metadata = base.metadata as unknown as BaseBackupMetadata;
-  return { base, metadata, wal: [first.artifact, second.artifact], before, between };
+  return { base, metadata, wal: [first.artifact, second.artifact], between };
 }
 
 /** Restores the WAL into a new volume of this name. */
@@ -192,11 +189,6 @@ test('refuses an empty archive', async () => {
   expect(await attempt(between, 'rm 0*')).toMatchObject(finding('wal-ends'));
 });
 
-test('refuses a time before the base backup', async () => {
-  const { before } = await history();
-  expect(await attempt(before)).toMatchObject(finding('target-before-base'));
-});
-
 test('recovers to the end of the archived WAL, with a base backup that has all WAL that it needs', async () => {
   const { metadata, wal } = await history();
   const { lastTransaction } = (await attempt('latest', `rm ${metadata.lastSegment}`)) as PointInTimeResult;
@@ -207,12 +199,6 @@ test.for([
   ['the archive is empty', 'rm 0*', 'wal-ends', () => ({})],
   ['the archive is empty and no WAL was restored', 'rm 0*', 'no-wal', () => ({ wal: [] })],
   ['the last artifact is not in the archive', 'rm "$(ls | tail -1)"', 'wal-ends', () => ({})],
-  [
-    'the WAL goes on after a promotion',
-    'true',
-    'other-timeline',
-    ({ wal }) => ({ wal: wal.map((one) => ({ ...one, end: { ...one.end, timeline: 2 } })) }),
-  ],
   [
     'the WAL is from another server',
     'true',

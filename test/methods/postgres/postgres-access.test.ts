@@ -1,5 +1,5 @@
-// A server that is unlike the usual one: another port, a password on its socket, another superuser, and a system user that is not called
-// postgres.
+// A server that is unlike the usual one: another port, a password on its socket, another superuser, a system user that is not called
+// postgres, and databases that are not in UTF-8.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';
 import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
@@ -8,6 +8,7 @@ import { postgresWalArchive } from '../../../src/pipeline/backup/methods/postgre
 import { openArtifactStore } from '../../support/artifact-store.ts';
 import { failureOf, finding } from '../../support/method-lab.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';
+import { readDatabase } from './database-contents.ts';
 
 const START = `sed -i 's/^postgres:x:999:/dbadmin:x:1001:/' /etc/passwd && sed -i 's/^postgres:x:999:/dbadmin:x:1001:/' /etc/group &&
   sed -i 's/dbadmin:x:1001:999:/dbadmin:x:1001:1001:/' /etc/passwd && mkdir -p "$$PGDATA" /var/run/postgresql /archive &&
@@ -21,8 +22,19 @@ const unusual = (stack: string): string =>
     )
     .replace('      - archive_mode=on', '      - archive_mode=on\n      - -c\n      - port=5433')
     .replace('POSTGRES_USER: owner', 'POSTGRES_USER: chief, POSTGRES_DB: postgres')
-    .replace('--data-checksums', '--data-checksums --auth-local=scram-sha-256')
+    .replace('--data-checksums', '--data-checksums --auth-local=scram-sha-256 --encoding=LATIN1 --locale=C')
     .replace('pg_isready, -U, owner', `pg_isready, -p, '5433', -U, chief`);
+
+const SHOP = `
+  SET client_encoding = 'UTF8';
+  CREATE ROLE "müller" LOGIN;
+  ALTER DATABASE shop OWNER TO "müller";
+  GRANT CONNECT ON DATABASE shop TO "müller" WITH GRANT OPTION;
+  COMMENT ON DATABASE shop IS 'Geschäft';
+  ALTER DATABASE shop SET shop.greeting = 'Grüße';
+  CREATE TABLE "é" AS SELECT 'Käse' AS name;
+  CREATE TABLE "è" AS SELECT i FROM generate_series(1, 3) AS i;
+  ALTER TABLE "é" OWNER TO "müller";`;
 
 let server: PostgresServer;
 
@@ -39,13 +51,36 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('dumps and restores a database', async () => {
+test('restores names and texts of a database in LATIN1 from its dump', async () => {
   await using store = await openArtifactStore();
-  const metadata = await postgresDump().backup(server.source(), store.writer);
+  const shop = await server.createDatabase('shop', SHOP);
+  const before = await readDatabase(server, 'shop');
+  expect(Object.keys(before.rows)).toEqual(['public."è"', 'public."é"']);
+  const metadata = await postgresDump().backup(shop, store.writer);
   expect(JSON.stringify(metadata)).not.toContain('only-here');
-  await server.createDatabase('fresh');
-  await postgresDump().restore(store.reader(metadata), server.source('fresh'));
-  expect(await server.sql('SELECT count(*) FROM marks', 'fresh')).toBe('1');
+  expect(metadata).toMatchObject({
+    encoding: 'LATIN1',
+    tables: { 'public."é"': 1, 'public."è"': 3 },
+  });
+  await server.sql(`SET client_encoding = 'UTF8'; DROP DATABASE shop; DROP ROLE "müller"`);
+  await postgresDump().restore(store.reader(metadata), shop);
+  expect(await readDatabase(server, 'shop')).toEqual(before);
+});
+
+test('keeps every byte of a database without an encoding', async () => {
+  await using store = await openArtifactStore();
+  await server.sql(`CREATE DATABASE raw TEMPLATE template0 ENCODING 'SQL_ASCII'`);
+  const bytes = `SELECT encode(convert_to(word, 'SQL_ASCII'), 'hex') FROM words`;
+  await server.sql(
+    `SET client_encoding = 'SQL_ASCII'; CREATE TABLE words AS SELECT E'\\xe9\\xff' AS word`,
+    'raw',
+  );
+  expect(await server.sql(bytes, 'raw')).toBe('e9ff');
+  const raw = server.source('raw');
+  const metadata = await postgresDump().backup(raw, store.writer);
+  await server.sql('DROP DATABASE raw');
+  await postgresDump().restore(store.reader(metadata), raw);
+  expect(await server.sql(bytes, 'raw')).toBe('e9ff');
 });
 
 test('copies the server, and recovers it', async () => {

@@ -1,15 +1,15 @@
-// A dump of a real Postgres server, and its restore: what comes back, and what is reported when it fails.
-import { truncate } from 'node:fs/promises';
+// Dumps of a Postgres server in a container: those that are interrupted, those that need the image's version, and the counts that a
+// user's job writes beside its dump. The other cases run without a lab, in test/thorough/dumps/.
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { ArtifactReader } from '../../../src/model/method.ts';
 import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import type { PostgresService } from '../../../src/databases/postgres/server.ts';
-import { execInContainer } from '../../../src/lab/engine/process.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { brokenAfter, failureOf, finding, fullDuring } from '../../support/method-lab.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';
+import { runCountLines } from '../count-lines.ts';
 import { openArtifactStore, type ArtifactStore } from '../../support/artifact-store.ts';
 
 /** A database whose dump is larger than all buffers between the server and its reader. */
@@ -41,11 +41,6 @@ afterAll(async () => {
 const backUp = async (from = shop): Promise<ArtifactReader> =>
   store.reader(await method.backup(from, store.writer));
 
-test('restores into another database', async () => {
-  await method.restore(await backUp(), fresh);
-  expect(await server.sql(DIGEST, 'fresh')).toBe(await server.sql(DIGEST, 'shop'));
-});
-
 test('ends a restore whose stream breaks, and can repeat it', async () => {
   const artifact = await backUp();
   const broken = brokenAfter(artifact, DATABASE, 4 * 2 ** 20);
@@ -53,20 +48,6 @@ test('ends a restore whose stream breaks, and can repeat it', async () => {
   await server.clientsEnded();
   await method.restore(artifact, fresh);
   expect(await server.sql(DIGEST, 'fresh')).toBe(await server.sql(DIGEST, 'shop'));
-});
-
-test('ends a restore when the stream of the roles breaks', async () => {
-  const broken = brokenAfter(await backUp(), 'globals.sql.zst', 10);
-  expect(await failureOf(method.restore(broken, fresh))).toMatchObject(finding('artifact-unreadable'));
-});
-
-test('reports a truncated dump with the message of pg_restore', async () => {
-  const artifact = await backUp();
-  await truncate(store.path(DATABASE), 4 * 2 ** 20);
-  expect(await failureOf(method.restore(artifact, fresh))).toMatchObject({
-    ...finding('postgres-failed'),
-    output: expect.stringContaining('could not read from input file: end of file'),
-  });
 });
 
 test('ends a backup in time when another session has locked a table', async () => {
@@ -80,22 +61,14 @@ test('ends a backup in time when another session has locked a table', async () =
   expect(await server.sql('SELECT count(*) FROM receipts', 'shop')).toBe('32');
 });
 
-test('reports a missing permission with the message of the server', async () => {
-  expect(await failureOf(backUp({ ...shop, user: 'reader' }))).toMatchObject({
-    ...finding('postgres-failed'),
-    output: expect.stringContaining('permission denied for table pg_authid'),
+test("counts production's rows with the line that `init` prints", async () => {
+  await server.sql(
+    'CREATE TABLE "order items" AS SELECT generate_series(1, 70000); CREATE SCHEMA sales; CREATE TABLE sales.empty ();',
+    'owner',
+  );
+  expect(await runCountLines(server.swarm, 'pg', 'postgres')).toEqual({
+    db: { amounts: { tables: { 'order items': 70_000, 'sales.empty': 0 } }, flaws: {} },
   });
-});
-
-test('reports a missing database with the message of the server', async () => {
-  expect(await failureOf(backUp(server.source('nowhere')))).toMatchObject({
-    ...finding('postgres-failed'),
-    output: expect.stringContaining('database "nowhere" does not exist'),
-  });
-});
-
-test('refuses an empty database', async () => {
-  expect(await failureOf(backUp(fresh))).toMatchObject(finding('empty-database'));
 });
 
 test('leaves no dump running when the vault refuses half-way', async () => {
@@ -131,46 +104,6 @@ test('reports a server that is killed during a restore, and the server runs agai
   expect(await failureOf(method.restore({ ...artifact, open }, fresh))).toMatchObject(finding('interrupted'));
   await server.swarm.converged();
   expect(await server.sql('SELECT count(*) FROM receipts', 'shop')).toBe('32');
-});
-
-test.for([
-  ['more rows', { tables: { 'public.receipts': 33 } }, 'public.receipts: expected 33 rows, got 32'],
-  ['another table', { tables: { 'public.lost': 0 } }, 'public.lost: expected 0 rows, got no table'],
-  ['large objects', { largeObjects: 1 }, 'large objects: expected 1 rows, got 0'],
-] as const)('refuses a dump whose metadata claims %s than it has', async ([, claims, output]) => {
-  const artifact = await backUp();
-  const claimed = { ...artifact, metadata: { ...artifact.metadata, ...claims } };
-  expect(await failureOf(method.restore(claimed, fresh))).toMatchObject({
-    ...finding('rows-missing'),
-    output,
-  });
-});
-
-test('records the rows of the snapshot that the dump has, not those of its end', async () => {
-  const writer = {
-    ...store.writer,
-    put: async (file: string, content: Readable) => {
-      if (file === DATABASE) await server.sql("INSERT INTO receipts VALUES (1000, 'later')", 'shop');
-      await store.writer.put(file, content);
-    },
-  };
-  try {
-    const { tables } = await method.backup(shop, writer);
-    expect(tables).toEqual({ 'public.receipts': 32 });
-  } finally {
-    await server.sql('DELETE FROM receipts WHERE i = 1000', 'shop');
-  }
-});
-
-test('replaces what the image and a newer version of the application have set up', async () => {
-  const artifact = await backUp();
-  await server.sql(
-    `CREATE EXTENSION hstore; CREATE TABLE receipts (i int PRIMARY KEY, tags hstore); CREATE TABLE pages (receipt int REFERENCES receipts)`,
-    'fresh',
-  );
-  await method.restore(artifact, fresh);
-  expect(await server.sql(DIGEST, 'fresh')).toBe(await server.sql(DIGEST, 'shop'));
-  expect(await server.sql(`SELECT count(*) FROM pg_class WHERE relname = 'pages'`, 'fresh')).toBe('0');
 });
 
 test('restores memberships that the superuser of another set-up granted', async () => {
@@ -210,25 +143,4 @@ test('restores the rows when the server lacks the locale of the dump', async () 
     message: expect.stringContaining('invalid LC_COLLATE locale name: "xx_XX.utf8"'),
   });
   expect(await server.sql(DIGEST, 'fresh')).toBe(await server.sql(DIGEST, 'shop'));
-});
-
-test('restores what is in another tablespace into the default one', async () => {
-  const { node, id } = await server.swarm.taskContainer('pg_db');
-  await execInContainer(node.engine, id, ['mkdir', '-p', '/tmp/fast'], { user: 'postgres' });
-  await server.sql(`CREATE TABLESPACE fast LOCATION '/tmp/fast'`);
-  const far = await server.createDatabase('far', 'CREATE TABLE rows TABLESPACE fast AS SELECT 1 AS id');
-  try {
-    const artifact = await backUp(far);
-    expect(await text(artifact.open('globals.sql.zst'))).not.toContain('TABLESPACE');
-    await method.restore(artifact, fresh);
-    expect(
-      await server.sql(
-        `SELECT id, spcname FROM rows, pg_class LEFT JOIN pg_tablespace t ON t.oid = reltablespace WHERE relname = 'rows'`,
-        'fresh',
-      ),
-    ).toBe('1|');
-  } finally {
-    await server.sql('DROP DATABASE far WITH (FORCE)');
-    await server.sql('DROP TABLESPACE fast');
-  }
 });

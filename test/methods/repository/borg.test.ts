@@ -1,7 +1,7 @@
 // borg, with a real vault over ssh; the tests that it shares with other methods are in repository-suite.ts.
 import { expect, test } from 'vitest';
 import { borg } from '../../../src/pipeline/backup/methods/volume/borg.ts';
-import { repositorySuite } from '../../support/repository-suite.ts';
+import { repositorySuite } from './repository-suite.ts';
 import { findingOf } from '../../support/volumes.ts';
 
 const REPOSITORY = '/vault/borg/repository';
@@ -28,6 +28,10 @@ repositorySuite(
     secrets: ['borg-passphrase'],
     server: 'borg',
     data: KEPT,
+    harm: 'one bit flipped',
+    interruption: 'a lost connection',
+    testsUnreadable: true,
+    testsFull: true,
     attacks: [['bash', '-c', BY_HAND]],
   },
   (context) => {

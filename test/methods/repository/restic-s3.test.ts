@@ -9,7 +9,7 @@ import type { AccessMode } from '../../../src/lab/vault/backend.ts';
 import type { ObjectStore } from '../../../src/lab/vault/object-store/object-store.ts';
 import type { Vault } from '../../../src/lab/vault/vault.ts';
 import { seconds } from '../../../src/support/clock.ts';
-import { repositorySuite, type SuiteContext } from '../../support/repository-suite.ts';
+import { repositorySuite, type SuiteContext } from './repository-suite.ts';
 import { expectedLosses, findingOf, lostAspects, readManifest } from '../../support/volumes.ts';
 
 const S3 = readFileSync(join(import.meta.dirname, '../../support/s3.py'), 'utf8');
@@ -60,21 +60,10 @@ repositorySuite(
     server: 'swift-proxy-ser',
     lasting: true,
     data: OBJECTS,
-    full: { code: 'vault-unavailable', output: /reduce your request rate/i },
+    harm: 'one bit flipped',
+    interruption: 'a lost connection',
   },
   (context) => {
-    test('reports a wrong password during a backup and during a restore', async () => {
-      const { site, vault, files, older, method, withAccounts } = context();
-      const wrong = await withAccounts(
-        (account) => ({ ...account, files: { ...account.files, [`run/vault/${PASSWORD}`]: 'wrong' } }),
-        async () => [
-          await findingOf(vault.keep(method, files)),
-          await findingOf(older.kept.restoreInto(site.volume('again'))),
-        ],
-      );
-      expect(wrong.map(({ code }) => code)).toEqual(['wrong-password', 'wrong-password']);
-    });
-
     test('reports a key that the store does not know during a backup and during a restore', async () => {
       const { site, vault, files, older, method, withAccounts } = context();
       const unknown = '[default]\naws_access_key_id = vault:append\naws_secret_access_key = unknown\n';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runnerOf } from '../../../src/pipeline/backup/methods/volume/repository.ts';
 import { restic } from '../../../src/pipeline/backup/methods/volume/restic.ts';
 import { seconds, type Seconds } from '../../../src/support/clock.ts';
-import { repositorySuite, type SuiteContext } from '../../support/repository-suite.ts';
+import { repositorySuite, type SuiteContext } from './repository-suite.ts';
 import { findingOf } from '../../support/volumes.ts';
 
 const REPOSITORY = '/vault/restic/repository';
@@ -36,6 +36,10 @@ repositorySuite(
     secrets: ['restic-password'],
     server: 'sftp-server',
     data: KEPT,
+    // The drills restic-repository.* have a flipped bit, and a file that can't be read.
+    harm: 'a file cut off',
+    interruption: 'a killed backup',
+    testsFull: true,
     attacks: [
       client('forget', '--keep-last', '1', '--prune', '--max-repack-size', '0', '--group-by', ''),
       ['bash', '-c', `sftp -F /run/vault/config -s /sftp -b - vault <<<'${BY_HAND}'`],

@@ -194,15 +194,14 @@ test('a backup does not continue an update that is paused, as any change of the 
   }
 });
 
+// It destroys the node, so it comes last.
 test('a restore of the swarm state runs nothing a second time', async () => {
-  await using place = await openTestSite('finished-restored');
-  await startAll(place);
   await using store = await openArtifactStore();
   const state = swarmState();
-  const metadata = await state.backup(place.swarm, store.writer);
+  const metadata = await state.backup(site.swarm, store.writer);
   expect(metadata.stopped).toEqual([]);
-  const { site: home } = place.swarm;
-  await place.swarm.node('manager-1').destroy();
+  const { site: home } = site.swarm;
+  await site.swarm.node('manager-1').destroy();
 
   const restored = await state.restore(store.reader(metadata), home);
   await restored.removeLostMembers();

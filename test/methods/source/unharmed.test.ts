@@ -1,13 +1,9 @@
 // Backups that fail half-way, because of the vault or of Ctrl-C: what they stopped or created is as before, the first cause is reported,
 // and the next backup is complete.
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { volumeCompanion } from '../../../src/pipeline/backup/methods/volume/volume-companion.ts';
 import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
 import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
 import { Vault } from '../../../src/lab/vault/vault.ts';
-import { installSnapshotPlugin, SNAPSHOT_DRIVER } from '../../../fixtures/volume-plugin/install.ts';
-import type { VolumeMethod } from '../../../src/lab/containers/volume.ts';
-import { volumePlugin } from '../../../src/pipeline/backup/methods/volume/volume-plugin.ts';
 import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { Scope } from '../../../src/support/scope.ts';
@@ -30,43 +26,29 @@ import {
   startUser,
   stateOf,
   type TestSite,
-  type UserOptions,
 } from '../../support/volumes.ts';
 
 interface Subject {
   readonly name: string;
-  readonly service: string;
   readonly keep: () => Promise<unknown>;
   /** How many containers of the service run while the data is transferred; not checked for a stopped swarm. */
   readonly runningDuring?: number;
 }
 
-/** For each method that needs them, a volume and a service that uses it, both of this name. */
-const SERVICES: Readonly<Record<string, UserOptions>> = {
-  cp: {},
-  labelled: { labels: { 'docker-volume-backup.stop-during-backup': 'true' } },
-  snapshots: { driver: SNAPSHOT_DRIVER },
+/** The name of the volume, and of the service that uses it. */
+const SERVICE = 'files';
+
+const STOPPED_COPY: Subject = {
+  name: 'docker cp, while stopped',
+  runningDuring: 0,
+  keep: () => vault.keep(dockerCp({ whileStopped: true }), on(SERVICE)),
 };
+const SWARM_STATE: Subject = { name: swarmState().name, keep: () => vault.keep(swarmState(), site.swarm) };
 
-const ofVolume = (service: string, method: VolumeMethod, runningDuring: number): Subject => ({
-  service,
-  name: method.name,
-  runningDuring,
-  keep: () => vault.keep(method, on(service)),
-});
-
-const STOPPED_COPY = ofVolume('cp', dockerCp({ whileStopped: true }), 0);
-const SWARM_STATE: Subject = {
-  service: 'cp',
-  name: swarmState().name,
-  keep: () => vault.keep(swarmState(), site.swarm),
-};
-
-/** Each method and each trouble at least once. Only docker cp keeps its service stopped during the transfer, so it gets every trouble. */
+/** Each trouble once. Of the methods of volumes, only docker cp keeps its service stopped during the transfer. */
 const ROWS: readonly (Subject & { readonly trouble: Trouble })[] = [
-  ...[VAULT_FULL, VAULT_UNREACHABLE, CTRL_C].map((trouble) => ({ ...STOPPED_COPY, trouble })),
-  { ...ofVolume('labelled', volumeCompanion(), 2), trouble: VAULT_FULL },
-  { ...ofVolume('snapshots', volumePlugin({ whileStopped: true }), 2), trouble: CTRL_C },
+  { ...STOPPED_COPY, trouble: VAULT_UNREACHABLE },
+  { ...STOPPED_COPY, trouble: CTRL_C },
   { ...SWARM_STATE, trouble: VAULT_FULL },
 ];
 
@@ -79,18 +61,14 @@ beforeAll(async () => {
   site = await openTestSite('unharmed');
   vault = await Vault.open(site.swarm.site, scope, () => undefined, { capacity: CAPACITY });
   const { node } = on('');
-  await installSnapshotPlugin(node);
-  await node.engine.volumes.create({ Name: 'snapshots', Driver: SNAPSHOT_DRIVER });
   // Enough data to be interrupted half-way.
   await node.exec([
     'sh',
     '-c',
     `head -c ${MEBIBYTES}M /dev/urandom >/var/lib/docker/swarm/certificates/ballast`,
   ]);
-  for (const [name, options] of Object.entries(SERVICES)) {
-    await seed(on(name), { files: 1, largeMiB: MEBIBYTES });
-    await startUser(on(name), name, options);
-  }
+  await seed(on(SERVICE), { files: 1, largeMiB: MEBIBYTES });
+  await startUser(on(SERVICE), SERVICE);
 });
 afterAll(async () => {
   await scope[Symbol.asyncDispose]();
@@ -98,10 +76,10 @@ afterAll(async () => {
 });
 beforeEach(() => vault.host.exec(['sh', '-c', 'rm -rf /vault/stream/*']));
 
-test.for(ROWS)('$name: $trouble.name half-way', async ({ keep, service, runningDuring, trouble }) => {
+test.for(ROWS)('$name: $trouble.name half-way', async ({ keep, runningDuring, trouble }) => {
   const before = await everything();
   const error = await runIntoTrouble(trouble, vault, keep, async () => {
-    if (runningDuring !== undefined) await runs(service, runningDuring);
+    if (runningDuring !== undefined) await runs(SERVICE, runningDuring);
   });
   expect(error).toMatchObject(matching(trouble.expected));
   expect(await everything()).toEqual(before);
@@ -126,13 +104,12 @@ test('reports the name of a file that shrinks while tar reads it, and stores not
 /** Returns what a backup must leave unchanged. */
 async function everything(): Promise<object> {
   const { engine } = on('').node;
-  const services = Object.keys(SERVICES).map((name) => stateOf(site.swarm, name));
   const members = (await site.swarm.members()).map(({ Status, ManagerStatus }) => [
     Status.State,
     ManagerStatus?.Reachability,
   ]);
   return {
-    services: await Promise.all(services),
+    service: await stateOf(site.swarm, SERVICE),
     members,
     volumes: (await engine.volumes.list()).map(({ Name }) => Name).sort(),
     helpers: await helpers(),

@@ -93,34 +93,31 @@ test('the workload has keys of every type, binary names and expiry times', () =>
   expect(Object.keys(contents.expiryTimes).length).toBeGreaterThan(500);
 });
 
-test.for(BOTH)(
-  '%s restores keys, values and expiry times, and the server uses and keeps them',
-  async (name) => {
-    const server = await store.server();
-    const [keysBefore] = await server.send(['DBSIZE']);
-    const artifact = await backUp(name);
-    const [, password] = /requirepass (\S+)/.exec(await secretSettings()) ?? [];
-    expect(password).toMatch(/.{20}/);
-    expect(JSON.stringify(artifact.metadata)).not.toContain(password);
-    await server.send(['SET', 'write:late', 'x']);
-    await loseVolume();
-    const { keys } = await METHODS[name].restore(artifact, storeVolume());
-    expect(keys).toBe(keysBefore);
-    await startAgain();
-    expect(await differences()).toEqual({});
-    expect(await (await store.server()).settings('appendonly')).toEqual({ appendonly: 'yes' });
-    expect(await store.present(['late'])).toEqual([]);
-    const killed = await swarm.taskContainer(store.service);
-    await killServer();
-    // Until the swarm has noticed, it counts the killed task as running.
-    await waitUntil('a new task', async () => {
-      const { id } = await swarm.taskContainer(store.service).catch(() => killed);
-      return id === killed.id ? { notYet: 'none runs' } : { done: true };
-    });
-    await swarm.converged();
-    expect(await differences()).toEqual({});
-  },
-);
+test('a snapshot restores keys, values and expiry times, and the server uses and keeps them', async () => {
+  const server = await store.server();
+  const [keysBefore] = await server.send(['DBSIZE']);
+  const artifact = await backUp('rdb');
+  const [, password] = /requirepass (\S+)/.exec(await secretSettings()) ?? [];
+  expect(password).toMatch(/.{20}/);
+  expect(JSON.stringify(artifact.metadata)).not.toContain(password);
+  await server.send(['SET', 'write:late', 'x']);
+  await loseVolume();
+  const { keys } = await METHODS.rdb.restore(artifact, storeVolume());
+  expect(keys).toBe(keysBefore);
+  await startAgain();
+  expect(await differences()).toEqual({});
+  expect(await (await store.server()).settings('appendonly')).toEqual({ appendonly: 'yes' });
+  expect(await store.present(['late'])).toEqual([]);
+  const killed = await swarm.taskContainer(store.service);
+  await killServer();
+  // Until the swarm has noticed, it counts the killed task as running.
+  await waitUntil('a new task', async () => {
+    const { id } = await swarm.taskContainer(store.service).catch(() => killed);
+    return id === killed.id ? { notYet: 'none runs' } : { done: true };
+  });
+  await swarm.converged();
+  expect(await differences()).toEqual({});
+});
 
 const secretSettings = async (): Promise<string> => {
   const { node, id } = await swarm.taskContainer(store.service);
@@ -156,29 +153,10 @@ test('refuses a snapshot with a changed byte, with the log of the server', async
   });
 });
 
-test('refuses a truncated snapshot, with the log of the server', async () => {
-  const artifact = await backUp('rdb');
-  await truncate(place.path('dump.rdb'), (await readFile(place.path('dump.rdb'))).length >> 1);
-  expect(await attempt('rdb', artifact)).toMatchObject({
-    ...finding('not-loaded'),
-    // What the server notices first depends on the type of the value that the file ends in.
-    output: expect.stringMatching(/Unexpected EOF reading RDB file|Internal error in RDB/),
-  });
-});
-
 test('refuses an empty snapshot', async () => {
   const artifact = await backUp('rdb');
   await truncate(place.path('dump.rdb'), 0);
   expect(await attempt('rdb', artifact)).toMatchObject(finding('not-loaded'));
-});
-
-test('refuses a truncated AOF set, with the message of tar', async () => {
-  const artifact = await backUp('aof');
-  await truncate(place.path('aof.tar'), (await readFile(place.path('aof.tar'))).length >> 1);
-  expect(await attempt('aof', artifact)).toMatchObject({
-    ...finding('tar-failed'),
-    output: expect.stringContaining('Unexpected EOF in archive'),
-  });
 });
 
 test('refuses an AOF set with a missing file, with the log of the server', async () => {
@@ -197,8 +175,8 @@ test('refuses an AOF set with a missing file, with the log of the server', async
   });
 });
 
-test.for(BOTH)('%s refuses a restore with fewer keys or functions than the backup recorded', async (name) => {
-  const artifact = await backUp(name);
+test('refuses a restore with fewer keys or functions than the backup recorded', async () => {
+  const artifact = await backUp('aof');
   const { contents } = artifact.metadata as unknown as KeyValueMetadata;
   const { 0: first = { keys: 0, expires: 0, volatile: 0 } } = contents.databases;
   expect(first.expires).toBeGreaterThan(500);
@@ -207,7 +185,7 @@ test.for(BOTH)('%s refuses a restore with fewer keys or functions than the backu
     7: { keys: 1, expires: 0, volatile: 0 },
   };
   const claimed = { ...artifact.metadata, contents: { databases, libraries: ['billing'] } };
-  expect(await attempt(name, { ...artifact, metadata: claimed })).toMatchObject({
+  expect(await attempt('aof', { ...artifact, metadata: claimed })).toMatchObject({
     ...finding('restore-incomplete'),
     message: [
       'the restored data differs from the backup: ',

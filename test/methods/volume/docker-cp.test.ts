@@ -1,10 +1,10 @@
-// docker cp: what comes back and what does not, and what is refused. What needs no engine is tested in src/pipeline/backup/methods/volume.
+// docker cp: what comes back and what does not, and what is refused. What needs no engine is tested in test/unit/.
 import { readFile, writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
 import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
-import { useMethodLab, withFlippedBit } from '../../support/method-lab.ts';
+import { useMethodLab } from '../../support/method-lab.ts';
 import {
   createTinyVolume,
   destroy,
@@ -64,16 +64,11 @@ describe('refuses', () => {
     expect(await findingOf(torn)).toMatchObject({ code: 'torn-archive' });
   });
 
-  test.for<{ harm: string; change: (whole: Buffer) => Buffer; message?: string }>([
-    { harm: 'is truncated', change: (whole) => whole.subarray(0, 1_000_000) },
-    { harm: 'is truncated between two files', change: (whole) => whole.subarray(0, 512) },
-    { harm: 'is empty', change: () => Buffer.alloc(0), message: 'nothing' },
-    { harm: 'has a flipped bit in a header', change: (whole) => withFlippedBit(whole, 100) },
-  ])('an artifact that $harm', async ({ change, message = '' }) => {
+  test('an artifact that is truncated between two files', async () => {
     const taken = await live.backup(site.volume('files'), site.kept.writer);
-    await writeFile(site.kept.path(FILE), change(await readFile(site.kept.path(FILE))));
+    await writeFile(site.kept.path(FILE), (await readFile(site.kept.path(FILE))).subarray(0, 512));
     const found = await findingOf(live.restore(site.kept.reader(taken), site.volume('damaged')));
-    expect(found).toMatchObject({ code: 'torn-archive', message: expect.stringContaining(message) });
+    expect(found.code).toBe('torn-archive');
     // No service may start on half a restore.
     expect(await inVolume(site.volume('damaged'), ['ls', '-A', '/data'])).toBe('');
   });

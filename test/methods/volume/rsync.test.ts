@@ -1,10 +1,10 @@
-// rsync, with a real vault over ssh; the tests that it shares with other methods are in repository-suite.ts.
+// rsync, with a real vault over ssh; the tests that it shares with other methods are in ../repository/repository-suite.ts.
 import { expect, test } from 'vitest';
 import { readManifest } from '../../../src/pipeline/verify/baseline/files/manifest.ts';
 import type { VolumeMethod } from '../../../src/lab/containers/volume.ts';
 import { rsync } from '../../../src/pipeline/backup/methods/volume/rsync.ts';
 import { FILE_ASPECTS, type Aspect } from '../../../src/model/aspect.ts';
-import { repositorySuite } from '../../support/repository-suite.ts';
+import { repositorySuite } from '../repository/repository-suite.ts';
 import { expectedLosses, findingOf, inVolume, lostAspects } from '../../support/volumes.ts';
 
 const KEPT = '/vault/rsync/kept';
@@ -36,6 +36,9 @@ repositorySuite(
     secrets: [],
     server: 'rsync',
     data: KEPT,
+    harm: 'one bit flipped',
+    interruption: 'a lost connection',
+    testsUnreadable: true,
     attacks: [['bash', '-c', BY_HAND]],
   },
   (context) => {

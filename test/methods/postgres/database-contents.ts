@@ -1,9 +1,12 @@
 // Everything in a database of a test server, through psql: the objects of the catalog, and a hash of the rows of every table.
-import type { DatabaseObjects } from '../../src/databases/common/contents.ts';
-import { readDatabaseObjects } from '../../src/databases/postgres/compare/catalog.ts';
-import { STABLE_SESSION, type SqlQuery } from '../../src/databases/postgres/compare/session.ts';
-import type { Objects } from '../../src/lab/swarm/inventory.ts';
-import type { PostgresServer } from './postgres-server.ts';
+import type { DatabaseObjects } from '../../../src/databases/common/contents.ts';
+import { readDatabaseObjects } from '../../../src/databases/postgres/compare/catalog.ts';
+import { STABLE_SESSION, type SqlQuery } from '../../../src/databases/postgres/compare/session.ts';
+import type { Objects } from '../../../src/lab/swarm/inventory.ts';
+import type { PostgresServer } from '../../support/postgres-server.ts';
+
+/** A server in a lab, or one of this machine. */
+export type SqlRunner = Pick<PostgresServer, 'sql'>;
 
 export interface DatabaseContents {
   readonly objects: DatabaseObjects;
@@ -13,7 +16,7 @@ export interface DatabaseContents {
 
 /** @param change SQL that is undone after each statement */
 export const queryOf =
-  (server: PostgresServer, database: string, change = ''): SqlQuery =>
+  (server: SqlRunner, database: string, change = ''): SqlQuery =>
   async <Row>(sql: string) => {
     const output = await server.sql(
       `BEGIN; ${change};\n${STABLE_SESSION} \\g /dev/null\nSELECT coalesce(json_agg(q), '[]') FROM (${sql}) AS q;\nROLLBACK;`,
@@ -29,7 +32,7 @@ const ROWS = `${STABLE_SESSION} \\g /dev/null
   SELECT format('SELECT json_build_array(%1$L::text, concat(last_value, is_called)) FROM %1$s', oid::regclass) FROM pg_class WHERE relkind = 'S' ORDER BY 1 \\gexec
   SELECT json_build_array('large object ' || oid, md5(lo_get(oid))) FROM pg_largeobject_metadata ORDER BY oid;`;
 
-export async function readDatabase(server: PostgresServer, database: string): Promise<DatabaseContents> {
+export async function readDatabase(server: SqlRunner, database: string): Promise<DatabaseContents> {
   const objects = await readDatabaseObjects(queryOf(server, database));
   const lines = (await server.sql(ROWS, database)).split('\n').filter(Boolean);
   return { objects, rows: Object.fromEntries(lines.map((line) => JSON.parse(line) as [string, unknown])) };

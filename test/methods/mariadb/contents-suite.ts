@@ -1,10 +1,11 @@
-// What is counted of a dump of MariaDB and MySQL right after its load: the same for an unchanged database, and what makes it useless.
+// Tests of what is counted of a dump of MariaDB and MySQL right after its load: the same for an unchanged database,
+// and what makes it useless.
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { loadMariadbDump, type LoadedDump } from '../../../src/databases/mariadb/load-dump.ts';
 import { findServer, runClient } from '../../../src/databases/mariadb/server.ts';
 import { countDatabase } from '../../../src/databases/query.ts';
-import { MariadbServerLab } from '../../support/mariadb-server.ts';
+import type { DumpServer } from './dump-suite.ts';
 
 const SHOP = `
   CREATE TABLE customers (id INT AUTO_INCREMENT PRIMARY KEY, email VARCHAR(100), UNIQUE KEY by_email (email)) CHARSET utf8mb4;
@@ -31,8 +32,9 @@ const CHANGES = {
   "DROP USER clerk@'%'": 'role clerk@%',
 };
 
-describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
-  let server: MariadbServerLab;
+/** Call it in a suite. It replaces the database `shop`. @param started returns the server, which an earlier hook starts */
+export function testContents(kind: 'mariadb' | 'mysql', started: () => DumpServer): void {
+  let server: DumpServer;
   const dump = async (...options: string[]): Promise<string> =>
     runClient(await findServer(server.service()), [
       kind === 'mariadb' ? 'mariadb-dump' : 'mysqldump',
@@ -48,12 +50,12 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
   let whole: string;
 
   beforeAll(async () => {
-    server = await MariadbServerLab.start(kind);
+    server = started();
+    await server.sql('DROP DATABASE shop; CREATE DATABASE shop');
     await server.sql(`SET GLOBAL log_bin_trust_function_creators = 1; CREATE USER clerk@'%' IDENTIFIED BY 'clerk-only'; USE shop; ${SHOP}
       GRANT SELECT ON shop.orders TO clerk@'%';`);
     whole = await dump('--routines');
   });
-  afterAll(() => server[Symbol.asyncDispose]());
 
   test('two dumps of an unchanged database have the same definitions', async () => {
     const { counted, warnings } = await load(whole);
@@ -99,4 +101,4 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
     ]);
     expect((await load(narrow.replace('tulip ?', 'tulip'))).warnings).toEqual([]);
   });
-});
+}

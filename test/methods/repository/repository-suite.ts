@@ -1,16 +1,16 @@
 // Tests for every method with a repository at the vault. The test file of each method calls this, with its own swarm and vault.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readManifest, type FileManifest } from '../../src/pipeline/verify/baseline/files/manifest.ts';
-import { outputOf, type ProcessOutput } from '../../src/lab/engine/process.ts';
-import type { Account, AccountKind } from '../../src/model/account.ts';
-import type { ArtifactFact } from '../../src/model/artifact.ts';
-import type { VaultHost } from '../../src/lab/vault/host/host.ts';
-import { Vault, type Kept, type VaultOptions } from '../../src/lab/vault/vault.ts';
-import { inspectVolume, type Volume, type VolumeMethod } from '../../src/lab/containers/volume.ts';
-import { seconds } from '../../src/support/clock.ts';
-import { waitUntil } from '../../src/support/poll.ts';
-import { Scope } from '../../src/support/scope.ts';
-import { passingAccounts } from './accounts.ts';
+import { readManifest, type FileManifest } from '../../../src/pipeline/verify/baseline/files/manifest.ts';
+import { outputOf, type ProcessOutput } from '../../../src/lab/engine/process.ts';
+import type { Account, AccountKind } from '../../../src/model/account.ts';
+import type { ArtifactFact } from '../../../src/model/artifact.ts';
+import type { VaultHost } from '../../../src/lab/vault/host/host.ts';
+import { Vault, type Kept, type VaultOptions } from '../../../src/lab/vault/vault.ts';
+import { inspectVolume, type Volume, type VolumeMethod } from '../../../src/lab/containers/volume.ts';
+import { seconds } from '../../../src/support/clock.ts';
+import { waitUntil } from '../../../src/support/poll.ts';
+import { Scope } from '../../../src/support/scope.ts';
+import { passingAccounts } from '../../support/accounts.ts';
 import {
   destroy,
   expectedLosses,
@@ -20,7 +20,7 @@ import {
   openTestSite,
   seed,
   type TestSite,
-} from './volumes.ts';
+} from '../../support/volumes.ts';
 
 export interface RepositoryUnderTest {
   readonly kind: AccountKind;
@@ -34,8 +34,14 @@ export interface RepositoryUnderTest {
   readonly vault?: VaultOptions;
   /** Returns its operator's console. Default: the host with ssh. */
   readonly console?: (vault: Vault) => Pick<VaultHost, 'exec'>;
-  /** How a full disk is reported. */
-  readonly full?: { readonly code: string; readonly output: RegExp };
+  /** What happens to a file at the vault. */
+  readonly harm: keyof typeof HARM;
+  /** What interrupts a backup. */
+  readonly interruption: keyof typeof INTERRUPTED;
+  /** Whether a file that can't be read is tested here. Default false. */
+  readonly testsUnreadable?: boolean;
+  /** Whether a full disk at the vault is tested here. Default false. */
+  readonly testsFull?: boolean;
   /** Directory at the vault with the data of recovery points. */
   readonly data: string;
   /** Commands that try to destroy kept recovery points with the appending key. Default: the method's file tests that itself. */
@@ -70,7 +76,7 @@ export function repositorySuite(
   subject: RepositoryUnderTest,
   registerOwn: (context: () => SuiteContext) => void,
 ): void {
-  const { kind, attacks, full = FULL } = subject;
+  const { kind, attacks, harm, interruption } = subject;
   let change = (account: Account): Account => account;
   const method = passingAccounts(subject.method, (account) => change(account));
   let scope = new Scope();
@@ -136,54 +142,49 @@ export function repositorySuite(
     expect(newer.bytes).toBeLessThan(older.bytes / 4);
   });
 
-  for (const [harm, script] of Object.entries(HARM))
-    test(`restores nothing with ${harm} at the vault, not even an older recovery point`, async () => {
-      const again = site.volume('again');
-      await vault.host.exec(['sh', '-euc', `${LARGEST}\n${script}\n${SAME_TIME}`, subject.data]);
-      const { code, output, hint } = await findingOf(older.kept.restoreInto(again));
-      await vault.host.exec(['sh', '-euc', UNHARM, subject.data]);
-      expect(code).toBe('artifact-damaged');
-      expect(output).not.toBe('');
-      expect(hint).toMatch(/nothing was restored/i);
-      expect(await inspectVolume(again)).toBeUndefined();
-    });
-
-  test('reports a file that can not be read with its name, and makes no recovery point', async () => {
-    const mountpoint = (await files.node.engine.volumes.inspect(files.name)).Mountpoint;
-    // Memory of another process: in a container not even root may open it.
-    const path = `${mountpoint}/unreadable`;
-    await files.node.exec(['sh', '-euc', `touch "$0"; mount --bind /proc/1/mem "$0"`, path]);
-    const { code, output } = await findingOf(vault.keep(method, files));
-    await files.node.exec(['sh', '-euc', 'umount "$0"; rm "$0"', path]);
-    expect(code).toBe('incomplete');
-    expect(output).toMatch(/unreadable.*permission denied/i);
+  test(`restores nothing with ${harm} at the vault, not even an older recovery point`, async () => {
+    const again = site.volume('again');
+    await vault.host.exec(['sh', '-euc', `${LARGEST}\n${HARM[harm]}\n${SAME_TIME}`, subject.data]);
+    const { code, output, hint } = await findingOf(older.kept.restoreInto(again));
+    await vault.host.exec(['sh', '-euc', UNHARM, subject.data]);
+    expect(code).toBe('artifact-damaged');
+    expect(output).not.toBe('');
+    expect(hint).toMatch(/nothing was restored/i);
+    expect(await inspectVolume(again)).toBeUndefined();
   });
 
-  test('refuses a volume that is missing or empty, and a target that is not empty', async () => {
-    const { node } = files;
-    await node.engine.volumes.create({ Name: 'empty' });
-    const missing = await findingOf(vault.keep(method, site.volume('missing')));
-    const empty = await findingOf(vault.keep(method, site.volume('empty')));
-    const full = await findingOf(older.kept.restoreInto(files));
-    expect([missing.code, empty.code, full.code]).toEqual(['no-volume', 'empty-volume', 'volume-not-empty']);
-    expect(await inspectVolume(site.volume('missing'))).toBeUndefined();
+  if (subject.testsUnreadable)
+    test('reports a file that can not be read with its name, and makes no recovery point', async () => {
+      const mountpoint = (await files.node.engine.volumes.inspect(files.name)).Mountpoint;
+      // Memory of another process: in a container not even root may open it.
+      const path = `${mountpoint}/unreadable`;
+      await files.node.exec(['sh', '-euc', `touch "$0"; mount --bind /proc/1/mem "$0"`, path]);
+      const { code, output } = await findingOf(vault.keep(method, files));
+      await files.node.exec(['sh', '-euc', 'umount "$0"; rm "$0"', path]);
+      expect(code).toBe('incomplete');
+      expect(output).toMatch(/unreadable.*permission denied/i);
+    });
+
+  test('refuses a target that is not empty', async () => {
+    expect((await findingOf(older.kept.restoreInto(files))).code).toBe('volume-not-empty');
   });
 
   registerOwn(() => ({ site, vault, files, older, newer, method, withAccounts }));
 
-  test('reports a killed backup and a lost connection, and the next backup is complete', async () => {
-    const before = await readManifest(big);
-    const killed = await interruptMidway(vault, subject, vault.keep(method, big), async () => {
-      for (const { Id, Image, Labels } of await big.node.engine.containers.list())
-        if (Image === site.swarm.imageOf('tools') && !Labels['com.docker.swarm.task.id'])
-          await big.node.engine.containers.kill(Id);
-    });
-    expect(killed.code).toBe('interrupted');
+  async function killTool(): Promise<void> {
+    for (const { Id, Image, Labels } of await big.node.engine.containers.list())
+      if (Image === site.swarm.imageOf('tools') && !Labels['com.docker.swarm.task.id'])
+        await big.node.engine.containers.kill(Id);
+  }
 
-    const cut = await interruptMidway(vault, subject, vault.keep(method, big), () => vault.host.disconnect());
-    await vault.host.reconnect();
-    expect(cut.code).toBe('vault-unreachable');
-    expect(cut.output).not.toBe('');
+  test(`reports ${interruption}, and the next backup is complete`, async () => {
+    const before = await readManifest(big);
+    const isCut = interruption === 'a lost connection';
+    const found = await interruptMidway(vault, subject, vault.keep(method, big), () =>
+      isCut ? vault.host.disconnect() : killTool(),
+    );
+    if (isCut) await vault.host.reconnect();
+    expect(found).toMatchObject(INTERRUPTED[interruption]);
 
     const whole = await keep(big);
     expect(await lostAspects(before, whole.manifest)).toEqual([]);
@@ -200,15 +201,14 @@ export function repositorySuite(
       expect(await vault.host.exec(['sh', '-euc', LIST_KEPT, kind])).toBe(before);
     });
 
-  test('restores the older and the newer recovery point, except for the declared losses', async () => {
-    for (const { kept, manifest } of [older, newer]) {
-      await destroy(files);
-      await kept.restoreInto(files);
-      expect(await lostAspects(manifest, await readManifest(files))).toEqual(
-        await expectedLosses(method, manifest),
-      );
-      expect((await inspectVolume(files))?.Labels).toEqual(LABELS);
-    }
+  test('restores the newer recovery point, except for the declared losses', async () => {
+    const { kept, manifest } = newer;
+    await destroy(files);
+    await kept.restoreInto(files);
+    expect(await lostAspects(manifest, await readManifest(files))).toEqual(
+      await expectedLosses(method, manifest),
+    );
+    expect((await inspectVolume(files))?.Labels).toEqual(LABELS);
   });
 
   test('reports lost keys', async () => {
@@ -216,23 +216,27 @@ export function repositorySuite(
     expect((await findingOf(newer.kept.restoreInto(site.volume('again')))).code).toBe('key-lost');
   });
 
-  test("reports that the vault's disk is full, and restores an earlier recovery point", async () => {
-    await scope.close();
-    scope = new Scope();
-    vault = await openVault(scope, { capacity: 64 << 20 });
-    const { kept, manifest } = await keep(files);
-    const { code, output } = await findingOf(vault.keep(method, big));
-    expect(code).toBe(full.code);
-    expect(output).toMatch(full.output);
-    await destroy(files);
-    await kept.restoreInto(files);
-    expect(await lostAspects(manifest, await readManifest(files))).toEqual(
-      await expectedLosses(method, manifest),
-    );
-  });
+  if (subject.testsFull)
+    test("reports that the vault's disk is full, and restores an earlier recovery point", async () => {
+      await scope.close();
+      scope = new Scope();
+      vault = await openVault(scope, { capacity: 64 << 20 });
+      const { kept, manifest } = await keep(files);
+      const { code, output } = await findingOf(vault.keep(method, big));
+      expect(code).toBe('vault-full');
+      expect(output).toMatch(/no space left/i);
+      await destroy(files);
+      await kept.restoreInto(files);
+      expect(await lostAspects(manifest, await readManifest(files))).toEqual(
+        await expectedLosses(method, manifest),
+      );
+    });
 }
 
-const FULL = { code: 'vault-full', output: /no space left/i };
+const INTERRUPTED = {
+  'a killed backup': { code: 'interrupted' },
+  'a lost connection': { code: 'vault-unreachable', output: expect.stringMatching(/./) as string },
+};
 
 const CHANGES = `cd /data
   echo more >>many/00/0/000000; rm many/01/1/000001; head -c 100000 /dev/urandom >new

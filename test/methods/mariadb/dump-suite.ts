@@ -1,24 +1,26 @@
-// Dumps of real MariaDB and MySQL servers: what comes back, and what is reported when something is wrong.
+// Tests of dumps for MariaDB and MySQL: what is restored, and what is reported when something is wrong.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { compareMariadb, readMariadbObjects } from '../../../src/workload.ts';
 import { mariadbDump } from '../../../src/pipeline/backup/methods/mariadb/dump.ts';
 import { loadMariadbDump } from '../../../src/databases/mariadb/load-dump.ts';
 import { findServer, mariadbQuery, runClient } from '../../../src/databases/mariadb/server.ts';
-import { refuseRunningDatabase } from '../../../src/pipeline/backup/methods/volume/running-database.ts';
-import { dockerCp } from '../../../src/pipeline/backup/methods/methods.ts';
 import { describeError } from '../../../src/support/errors.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
-import { MariadbServerLab, PASSWORDS } from '../../support/mariadb-server.ts';
+import { type MariadbServerLab, PASSWORDS } from '../../support/mariadb-server.ts';
 import { failureOf, finding } from '../../support/method-lab.ts';
 
 const CORPUS = join(import.meta.dirname, 'databases.sql');
 
-describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
-  let server: MariadbServerLab;
+/** A server in a lab, or one of this machine. It has the empty database `shop`. */
+export type DumpServer = Pick<MariadbServerLab, 'service' | 'sql'>;
+
+/** Call it in a suite. @param started returns the server, which an earlier hook starts */
+export function testDumps(kind: 'mariadb' | 'mysql', started: () => DumpServer): void {
+  let server: DumpServer;
   const load = (sql: string, database = 'fresh') =>
     loadMariadbDump(server.service(), Readable.from([Buffer.from(sql)]), { database });
   const dumpOf = async (...args: string[]): Promise<string> => {
@@ -29,10 +31,12 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
     readMariadbObjects(await mariadbQuery(server.service()), database);
 
   beforeAll(async () => {
-    server = await MariadbServerLab.start(kind);
+    server = started();
     await server.sql(await readFile(CORPUS, 'utf8'));
   });
-  afterAll(() => server[Symbol.asyncDispose]());
+  afterAll(async () => {
+    await server.sql('DROP DATABASE IF EXISTS corpus; DROP DATABASE IF EXISTS fresh');
+  });
 
   test('restores a database and its accounts as they were', async () => {
     await using store = await openArtifactStore();
@@ -176,28 +180,4 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
       message: expect.stringContaining("Access denied for user 'root'"),
     });
   });
-
-  test('refuses to copy the volume while the server runs, and copies it while it is stopped', async () => {
-    await using store = await openArtifactStore();
-    expect(await failureOf(dockerCp().backup(server.volume, store.writer))).toMatchObject({
-      ...finding('database-running'),
-      message: expect.stringContaining('MariaDB or MySQL'),
-    });
-    await dockerCp({ whileStopped: true }).backup(server.volume, store.writer);
-    await server.swarm.converged();
-    await expect(refuseRunningDatabase(server.volume)).rejects.toMatchObject({ code: 'database-running' });
-  });
-
-  test('reports a server that ends while a dump is loaded', async () => {
-    const dump = (async function* () {
-      yield Buffer.from('CREATE TABLE later (a INT);\n');
-      await server.kill();
-      for (let at = 0; at < 1000; at++) yield Buffer.from(`INSERT INTO later VALUES (${at});\n`.repeat(1000));
-    })();
-    const loading = loadMariadbDump(server.service(), Readable.from(dump, { objectMode: false }), {
-      database: 'fresh',
-    });
-    expect(await failureOf(loading)).toMatchObject(finding('interrupted'));
-    await server.swarm.converged();
-  });
-});
+}
