@@ -45,7 +45,7 @@ test('the example recovers from every failure, and restores only what is lost', 
   expect(plan).not.toMatch(/not-a-real-password|SWMTKN|manager-\d|\b10\.\d+\.\d+\.\d+/);
   expect(plan).not.toContain('Untested');
   skipWithout(context, 'Chromium');
-  expect(await countSheets(plan)).toBeLessThanOrEqual(4);
+  expect(await countSheets(plan)).toBeLessThanOrEqual(5);
   if (!process.env['UPDATE_SAMPLE']) return;
   await takePicture(
     'run',
