@@ -1,4 +1,4 @@
-// A real DokuWiki, drilled as `init` writes it. `more/` has its other damages, and the other applications.
+// A real DokuWiki, drilled as `init` writes it. `more/` has the other applications.
 import { expect, test } from 'vitest';
 import { DOKUWIKI } from './dokuwiki/dokuwiki.ts';
 import { cutPictures } from './support/damages.ts';

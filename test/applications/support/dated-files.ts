@@ -1,6 +1,5 @@
 // Backups as a cron job writes them into a directory: compressed, with the date in their names.
-import { readFile, utimes, writeFile } from 'node:fs/promises';
-import { gzipSync } from 'node:zlib';
+import { utimes } from 'node:fs/promises';
 import { execa } from 'execa';
 import type { Night } from './nights.ts';
 
@@ -11,12 +10,5 @@ const dateOf = (time: Date): string => time.toISOString().slice(0, 16).replace('
 export async function storeFiles({ files, time }: Night, start: string): Promise<void> {
   const file = `${start}-${dateOf(time)}.tar.gz`;
   await execa('tar', ['--create', '--gzip', '--numeric-owner', '--file', file, '--directory', files, '.']);
-  await utimes(file, time, time);
-}
-
-/** @param start of the dump's path, before the date */
-export async function storeDump({ dump, time }: Night, start: string): Promise<void> {
-  const file = `${start}-${dateOf(time)}.sql.gz`;
-  await writeFile(file, gzipSync(await readFile(dump)));
   await utimes(file, time, time);
 }
