@@ -1,6 +1,6 @@
 // The dump method for Postgres with a server of this machine: what is restored, and what is reported when that fails.
 import { rm, truncate } from 'node:fs/promises';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { ArtifactReader } from '../../../src/model/method.ts';
