@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { writeTemplates } from '../../src/records/nights/ci/init.ts';
-import { planJobs } from '../../src/records/nights/ci/job-plan.ts';
-import { CI, type CiKind } from '../../src/records/nights/ci/kinds.ts';
-import { loadDrills } from '../../src/runner/select/drill-files.ts';
-import { lintWorkflow } from '../support/actionlint.ts';
-import { checkOut, commitAll, drillStepOf, type Workflow, WORKFLOW } from '../support/github-job.ts';
-import { needs } from '../support/needs.ts';
-import { MAIN } from '../support/program.ts';
-import { runTool } from '../support/tools.ts';
+import { writeTemplates } from '../../../src/records/nights/ci/init.ts';
+import { planJobs } from '../../../src/records/nights/ci/job-plan.ts';
+import { CI, type CiKind } from '../../../src/records/nights/ci/kinds.ts';
+import { loadDrills } from '../../../src/runner/select/drill-files.ts';
+import { lintWorkflow } from '../../support/actionlint.ts';
+import { checkOut, commitAll, drillStepOf, type Workflow, WORKFLOW } from '../../support/github-job.ts';
+import { needs } from '../../support/needs.ts';
+import { MAIN } from '../../support/program.ts';
+import { runTool } from '../../support/tools.ts';
 
 /** Has what a shell, YAML, Groovy, systemd, cron or the templates would read as syntax. */
 const ODD = `-a "b": #c $(touch ran) \`touch ran\` \${HOME} 1%i @@command@@ ''' ü;*'`;

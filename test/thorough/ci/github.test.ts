@@ -5,13 +5,13 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { renderTemplates } from '../../src/records/nights/ci/init.ts';
-import { NotifyTargets } from '../../src/records/nights/notify/config.ts';
-import { lintWorkflow } from '../support/actionlint.ts';
-import { PLAN } from '../support/ci-plan.ts';
-import { ACTION, callOf, commitAll, type Workflow, WORKFLOW } from '../support/github-job.ts';
-import { MAIN, ROOT } from '../support/program.ts';
-import { toolOrUnproven } from '../support/tools.ts';
+import { renderTemplates } from '../../../src/records/nights/ci/init.ts';
+import { NotifyTargets } from '../../../src/records/nights/notify/config.ts';
+import { lintWorkflow } from '../../support/actionlint.ts';
+import { PLAN } from '../../support/ci-plan.ts';
+import { ACTION, callOf, commitAll, type Workflow, WORKFLOW } from '../../support/github-job.ts';
+import { MAIN, ROOT } from '../../support/program.ts';
+import { toolOrUnproven } from '../../support/tools.ts';
 
 const STORED = `stack: { shop: ../shop.yml }
 from: { restic: 'sftp:me@store.example:/backup', env: ../ops/backup.env }

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { parseFacts } from '../../src/records/evidence/load-facts.ts';
-import { renderTemplates, writeTemplates } from '../../src/records/nights/ci/init.ts';
-import { CI_KINDS, type CiKind } from '../../src/records/nights/ci/kinds.ts';
-import { lintWorkflow } from '../support/actionlint.ts';
-import { MAIN, ROOT } from '../support/program.ts';
-import { runTool, toolOrUnproven } from '../support/tools.ts';
-import { PLAN } from '../support/ci-plan.ts';
+import { parseFacts } from '../../../src/records/evidence/load-facts.ts';
+import { renderTemplates, writeTemplates } from '../../../src/records/nights/ci/init.ts';
+import { CI_KINDS, type CiKind } from '../../../src/records/nights/ci/kinds.ts';
+import { lintWorkflow } from '../../support/actionlint.ts';
+import { MAIN, ROOT } from '../../support/program.ts';
+import { runTool, toolOrUnproven } from '../../support/tools.ts';
+import { PLAN } from '../../support/ci-plan.ts';
 
 const PULL_REQUESTS = { ...PLAN, schedules: [] };
 

@@ -6,10 +6,10 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { CI, type CiKind } from '../../src/records/nights/ci/kinds.ts';
-import { MAIN } from '../support/program.ts';
-import { callOf, checkOut, drillStepOf, type Workflow } from '../support/github-job.ts';
-import { lintWorkflow } from '../support/actionlint.ts';
+import { CI, type CiKind } from '../../../src/records/nights/ci/kinds.ts';
+import { MAIN } from '../../support/program.ts';
+import { callOf, checkOut, drillStepOf, type Workflow } from '../../support/github-job.ts';
+import { lintWorkflow } from '../../support/actionlint.ts';
 
 const DRILL = `stack: { shop: ../shop.yml }
 env: ../versions.env

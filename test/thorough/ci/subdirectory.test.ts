@@ -6,11 +6,18 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { findCheckout } from '../../src/records/nights/ci/checkout.ts';
-import { dumpOfShop } from '../own-backup/support/dump.ts';
-import { callOf, checkOut, commitAll, drillStepOf, type Workflow, WORKFLOW } from '../support/github-job.ts';
-import { MAIN, ROOT } from '../support/program.ts';
-import { toolOrUnproven } from '../support/tools.ts';
+import { findCheckout } from '../../../src/records/nights/ci/checkout.ts';
+import { dumpOfShop } from '../../own-backup/support/dump.ts';
+import {
+  callOf,
+  checkOut,
+  commitAll,
+  drillStepOf,
+  type Workflow,
+  WORKFLOW,
+} from '../../support/github-job.ts';
+import { MAIN, ROOT } from '../../support/program.ts';
+import { toolOrUnproven } from '../../support/tools.ts';
 
 const OPS = 'my ops/backup';
 const DRILL = 'from: { directory: ../dumps }\nrestore: { db: { postgres: /shop-*.sql } }\n';
