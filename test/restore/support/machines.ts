@@ -4,18 +4,17 @@ import { mkdir, realpath, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
-import { connect } from '../../../src/lab/engine/connect.ts';
 import { outputOf, retryUnstarted } from '../../../src/lab/engine/process.ts';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import { debianImage } from '../../../src/lab/image/debian.ts';
-import { ensureImage, localReference, toolsRecipe } from '../../../src/lab/image/images.ts';
-import type { ImageRecipe, Lab } from '../../../src/lab/lab.ts';
-import { openLab } from '../../../src/lab/open.ts';
+import { localReference, toolsRecipe } from '../../../src/lab/image/images.ts';
+import type { ImageRecipe } from '../../../src/lab/lab.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import type { Files } from '../../compose/support/projects.ts';
 import { type StandInImage, writeImageArchive } from '../../support/image-archive.ts';
 import { ROOT } from '../../support/program.ts';
+import { type HosterEngine, openHosterEngine } from './hoster-engine.ts';
 
 const RECIPE: ImageRecipe = {
   role: 'new-machine',
@@ -39,10 +38,11 @@ const RECIPE: ImageRecipe = {
 };
 
 const PROGRAM =
-  '#!/bin/sh\nNODE_COMPILE_CACHE=/var/tmp/compiled-$(id -u) exec /mnt/node /mnt/program/lib/cli/main.ts "$@"\n';
+  '#!/bin/sh\nNODE_COMPILE_CACHE=/mnt/compiled/$(id -u) exec /mnt/node /mnt/program/lib/cli/main.ts "$@"\n';
 
 const SET_UP = `useradd --create-home --uid 4242 --groups docker --password '*' ann
 install /mnt/swarm-drill /usr/local/bin/
+install -d -m 1777 /mnt/compiled
 ln -s /usr/bin/env /usr/local/bin/npx
 [ -e /mnt/ssh-key ] || flock /mnt sh -c '[ -e /mnt/ssh-key ] || ssh-keygen -q -t ed25519 -N "" -f /mnt/ssh-key'
 for home in /root /home/ann; do
@@ -88,17 +88,17 @@ export const TOOLS: StandInImage = { names: [localReference(toolsRecipe)], base:
 export class Hoster implements AsyncDisposable {
   /** What the machines have at /mnt. */
   readonly shared: string;
-  readonly #lab: Lab;
+  readonly #lab: HosterEngine;
 
-  private constructor(lab: Lab) {
+  private constructor(lab: HosterEngine) {
     this.#lab = lab;
-    this.shared = join(lab.volumes ?? '', 'shared/_data');
+    this.shared = lab.directoryOf('shared');
   }
 
   static async open(): Promise<Hoster> {
-    const [lab] = await Promise.all([openLab({ engine: 'embedded', images: [] }), debianImage(RECIPE)]);
+    const lab = await openHosterEngine(RECIPE);
     const hoster = new Hoster(lab);
-    const engine = connect(lab.host);
+    const { engine } = lab;
     await engine.volumes.create({ Name: 'shared' });
     await engine.networks.create({
       Name: 'hoster',
@@ -108,7 +108,6 @@ export class Hoster implements AsyncDisposable {
     await hoster.write({ 'swarm-drill': PROGRAM });
     const tools = await debianImage(toolsRecipe);
     await Promise.all([
-      ensureImage(engine, RECIPE, 'debian'),
       hoster.link(process.execPath, 'node'),
       // Without a directory `src`, the program behaves as an installed package.
       hoster.link(join(ROOT, 'src'), 'program/lib'),
@@ -153,7 +152,7 @@ export class Hoster implements AsyncDisposable {
     number: number,
     store: ImageStore = CHOSEN_STORE ?? 'classic',
   ): Promise<NewMachine> {
-    const { containers } = connect(this.#lab.host);
+    const { containers } = this.#lab.engine;
     const id = await containers.create({
       name,
       Image: localReference(RECIPE),
@@ -164,10 +163,10 @@ export class Hoster implements AsyncDisposable {
         'SYSTEMD_PROC_CMDLINE=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1',
         'SWARM_DRILL_OFFLINE=1',
       ],
-      Volumes: { '/var/lib/docker': {}, '/var/lib/containerd': {}, '/srv': {} },
+      Volumes: { '/var/lib/containerd': {}, '/srv': {} },
       HostConfig: {
         Privileged: true,
-        Binds: ['shared:/mnt'],
+        Binds: ['shared:/mnt', ...(await this.#lab.createDataRoot())],
         Tmpfs: { '/run': 'rw,exec' },
         CgroupnsMode: 'private',
         NetworkMode: 'hoster',
