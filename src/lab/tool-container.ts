@@ -23,7 +23,7 @@ export interface ToolOptions {
   readonly input?: ExecOptions['input'];
 }
 
-type ToolSpec = Omit<ToolOptions, 'input'> & {
+export type ToolSpec = Omit<ToolOptions, 'input'> & {
   readonly image: string;
 };
 

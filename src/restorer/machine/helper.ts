@@ -1,14 +1,13 @@
 // The container that stands for a running restore on a machine. Its name keeps a second restore away, it writes the record, and it ends with
 // the connection to this process.
 import { randomUUID } from 'node:crypto';
-import { PassThrough } from 'node:stream';
 import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
 import { execInContainer } from '../../lab/engine/process.ts';
 import { OWNER_LABEL, ownerIsAlive, ownerOf, TOOL_LABEL } from '../../lab/labels.ts';
-import { createTool, removeTool } from '../../lab/tool-container.ts';
+import { removeTool } from '../../lab/tool-container.ts';
 import { labFailure } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
-import { withSignal } from '../../support/trace.ts';
+import { startHostContainer } from './host-container.ts';
 import { dockerOn, type Machine, RESTORE_LABEL } from './machine.ts';
 import { BOOT } from './look.ts';
 import {
@@ -54,22 +53,13 @@ export class Helper {
     const [name, token] = [helperName(machine), randomUUID()];
     const left = await requireAlone(machine);
     if (left !== undefined) await removeOwn(machine, (id) => id === left);
-    const id = await createTool(
+    const id = await startHostContainer(
       engine,
       { image, argv: ['bash', '-c', LIVE, token], volumes: { [stateDirectory(machine)]: STATE, '/': HOST } },
-      {
-        name,
-        Labels: { [TOOL_LABEL]: '', [OWNER_LABEL]: ownerOf(process.pid) },
-        HostConfig: { PidMode: 'host', AutoRemove: true, SecurityOpt: ['label=disable'] },
-      },
+      { name, Labels: { [TOOL_LABEL]: '', [OWNER_LABEL]: ownerOf(process.pid) } },
     ).catch((error: unknown) => {
       throw isConflict(error) ? busy(machine) : error;
     });
-    // It is needed for the clean-up after Ctrl-C, too.
-    const { io } = await withSignal(new AbortController().signal, () =>
-      engine.containers.startAttached(id, new PassThrough()),
-    );
-    io.on('error', () => undefined).resume();
     await removeOwn(machine, (other) => other !== id);
     return new Helper(machine, id, image, token);
   }

@@ -1,13 +1,12 @@
 // A container through which `restore --check-only` sees the processes and files of a machine. Unlike the helper of a restore, it writes nothing.
 import { posix } from 'node:path';
-import { PassThrough } from 'node:stream';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { execInContainer } from '../../lab/engine/process.ts';
-import { createTool, removeTool } from '../../lab/tool-container.ts';
+import { removeTool } from '../../lab/tool-container.ts';
 import type { Entry } from '../../project/sidecars/container.ts';
-import { withSignal } from '../../support/trace.ts';
 import { LARGEST_SCRIPT } from '../plan/sidecars.ts';
 import { HOST } from './helper.ts';
+import { startHostContainer } from './host-container.ts';
 import type { Machine } from './machine.ts';
 import type { MachineContainer } from './real-swarm.ts';
 
@@ -17,20 +16,8 @@ export async function startProbe(
   image: string,
 ): Promise<MachineContainer & AsyncDisposable> {
   const { engine } = machine;
-  const id = await createTool(
-    engine,
-    { image, argv: ['cat'], volumes: { '/': `${HOST}:ro` } },
-    { HostConfig: { PidMode: 'host', AutoRemove: true, SecurityOpt: ['label=disable'] } },
-  );
-  const remove = () => withSignal(new AbortController().signal, () => removeTool(engine, id));
-  try {
-    const { io } = await engine.containers.startAttached(id, new PassThrough());
-    io.on('error', () => undefined).resume();
-  } catch (error) {
-    await remove();
-    throw error;
-  }
-  return { machine, id, [Symbol.asyncDispose]: remove };
+  const id = await startHostContainer(engine, { image, argv: ['cat'], volumes: { '/': `${HOST}:ro` } });
+  return { machine, id, [Symbol.asyncDispose]: () => removeTool(engine, id) };
 }
 
 /** Prints `d` and the names in a directory, or `f` and the text of a small file. */
