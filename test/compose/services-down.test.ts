@@ -32,9 +32,18 @@ echo "the license is damaged" >&2; exit 1`;
 
 const SOUND = {
   files,
-  migration: running('pass'),
+  // It has the application's port, as a job that shares its definition does.
+  migration: { ...running('pass'), ports: ['3002'] },
   // The engine's first result would come after an hour.
-  healthy: { ...idle, healthcheck: { test: 'true', interval: '1h' } },
+  healthy: {
+    ...idle,
+    healthcheck: { test: 'true', interval: '1h' },
+    // So both have exited before the last service starts.
+    depends_on: {
+      migration: { condition: 'service_completed_successfully' },
+      quitter: { condition: 'service_started' },
+    },
+  },
   // These two break in the last night.
   pages: appWith('pages'),
   licensed: { ...idle, command: ['sh', '-c', NEEDS_LICENSE], volumes: ['media:/media'] },
@@ -43,7 +52,7 @@ const SOUND = {
 const BROKEN = {
   keyless: running('import sys; sys.exit("Error: no such key")'),
   sick: { ...idle, healthcheck: { test: 'echo "Error: no such key"; false', interval: '1s', retries: 1 } },
-  quitter: { ...running('print("nothing to serve")'), ports: ['3001:3001'] },
+  quitter: { image: PYTHON, command: ['true'], ports: ['3001:3001'] },
   fragile: { ...running(EXITS_AFTER_A_REQUEST), restart: 'always' },
 };
 const THINGS = ['fragile', 'keyless', 'quitter:3001', 'sick:health', 'app:3000'];

@@ -81,27 +81,25 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const { lives, listeners, isUp } = await awaitSettled(service, looking);
   if (!isUp) return down(await whyEnded(swarm, service, lives));
   const { running: container } = lives;
-  // Exit code 0 ends a job. A service with a port has not done its work by exiting.
-  const ports = (container || lives.lastEnded ? probesOf(service, looking).ports : []).map(
-    async (port): Promise<Seen> => {
-      const isOpen = listens(listeners, port);
-      const logging = container ?? lives.lastEnded;
-      const error = logging && !isOpen ? await readLastError(logging) : undefined;
-      const deadline = deadlines.of(`${key}:${port}`);
-      const passedDeadline = isAhead(deadline) ? undefined : deadline?.name;
-      const closed = troubleOf(
-        (evidence) =>
-          found('port-not-listening', { subject: thing, port, passedDeadline, error, ...evidence }),
-        error,
-      );
-      return {
-        key: `${key}:${port}`,
-        thing: `${thing}:${port}`,
-        service,
-        trouble: isOpen ? undefined : closed,
-      };
-    },
-  );
+  // Exit code 0 ends a job. Any other service with a port has not done its work by exiting, even before the last one started.
+  const logging =
+    container ?? (service.mode.endsWith('-job') ? undefined : (await readLives(swarm, key)).lastEnded);
+  const ports = (logging ? probesOf(service, looking).ports : []).map(async (port): Promise<Seen> => {
+    const isOpen = listens(listeners, port);
+    const error = logging && !isOpen ? await readLastError(logging) : undefined;
+    const deadline = deadlines.of(`${key}:${port}`);
+    const passedDeadline = isAhead(deadline) ? undefined : deadline?.name;
+    const closed = troubleOf(
+      (evidence) => found('port-not-listening', { subject: thing, port, passedDeadline, error, ...evidence }),
+      error,
+    );
+    return {
+      key: `${key}:${port}`,
+      thing: `${thing}:${port}`,
+      service,
+      trouble: isOpen ? undefined : closed,
+    };
+  });
   return {
     seen: [{ key, thing, service, trouble: undefined }, ...(await Promise.all(ports))],
     container,
