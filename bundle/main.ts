@@ -1,6 +1,9 @@
 // The program that bundle/build.mjs makes one file of: `manifest` and the `swarm` commands, for hosts where nothing else is installed.
 import { completeSearchPath } from '../src/support/program/search-path.mjs';
 
+// Node.js is silent about what libraries use only while they are in node_modules, and docker-modem calls url.parse().
+process.noDeprecation = true;
+
 void start();
 
 async function start(): Promise<void> {
