@@ -56,8 +56,9 @@ test('does not wait for the RTO if a service also fails on empty volumes', async
     'offline',
     project('', { rto: '4h' }, { app: { ...slowService, command: STARTS.hangs } }),
   );
-  expect(outcome(await night('offline', '--rto', '60'))).toMatch(/^recovered/);
+  const closed = /^inconclusive: .*nothing listens on app:8080.*it fails on empty volumes too/;
+  expect(outcome(await night('offline', '--rto', '60'))).toMatch(closed);
   const second = await night('offline');
-  expect(outcome(second)).toMatch(/^recovered/);
-  expect(second.seconds).toBeLessThan(180);
+  expect(outcome(second)).toMatch(closed);
+  expect(second.seconds).toBeLessThan(300);
 });

@@ -88,7 +88,12 @@ cd /srv/shop; swarm-drill restore shop --yes`);
 
   test('expired keys, unlogged tables and a purge at start are no loss', async () => {
     const { exitCode, said } = await restore('good');
-    expect(exitCode, said).toBe(0);
+    // Postgres empties its unlogged tables only after a crash, so this is a copy of a paused server, which is never proven.
+    expect(exitCode, said).toBe(2);
+    expect(said.match(/^ {2}unproven +.{50}/gm), said).toEqual([
+      expect.stringContaining('db: the files are not those of a running server'),
+    ]);
+    expect(said).toMatch(/^ {2}pass +no database, table or row is missing/m);
   });
 
   test('a missing database and view, missing keys, a truncated file and a single row in a missing WAL are losses', async () => {
