@@ -83,8 +83,19 @@ export async function readBeforeStart(
   const stopped = serversOf(session).filter(
     ({ fullName }) => only.includes(fullName) && !loaded.includes(fullName),
   );
-  await startServers(session, stopped, patientLimit());
-  return recorder.pause(READING, () => readSnapshot(session, data));
+  const read = (part: Partial<DataSet>): Promise<Snapshot> =>
+    recorder.pause(READING, () => readSnapshot(session, { ...data, ...part }));
+  const databases = stopped.filter(({ database }) => database !== undefined);
+  await startServers(session, databases, patientLimit());
+  if (databases.length === stopped.length) return read({});
+  // The files of other stores, such as etcd, are compared, and their servers rewrite them when they start.
+  const { copies } = await read({ servers: [] });
+  await startServers(
+    session,
+    stopped.filter((one) => !databases.includes(one)),
+    patientLimit(),
+  );
+  return { ...(await read({ mounts: [] })), copies };
 }
 
 /** Waits for the SQL servers that a runbook has started. The comparison reports one that does not run. */
