@@ -38,6 +38,7 @@ test(
         `${inMongo('fsyncLock')}; ${TAR}; ${inMongo('fsyncUnlock')}`,
         'no-live-copy',
       ),
+      'mongo-paused': copyOf(MONGO, `docker pause $c; ${TAR}; docker unpause $c`, 'no-live-copy'),
       'etcd-live': copyOf(ETCD, TAR, 'live-copy'),
       'etcd-paused': copyOf(ETCD, `docker pause $c; ${TAR}; docker unpause $c`, 'no-live-copy'),
       'etcd-stopped': copyOf(ETCD, `docker stop $c; ${TAR}; docker start $c`, 'no-live-copy'),
