@@ -33,16 +33,18 @@ const LOCALE = { LC_ALL: 'C', TZ: 'UTC' };
 const WITH_HOST_NAMES = { NetworkDisabled: false };
 
 const create = ({ name, engine }: Node, { user, ...tool }: SidecarSpec, HostConfig = {}): Promise<string> =>
-  createTool(engine, { ...tool, env: LOCALE }, { ...WITH_HOST_NAMES, User: user, WorkingDir: '/tmp', HostConfig }).catch(
-    (cause: unknown) => {
-      if (!isNotFound(cause)) throw cause;
-      throw finding(`${name}: the image ${tool.image}, which the backup was made with, is missing`, {
-        code: 'no-image',
-        node: name,
-        cause,
-      });
-    },
-  );
+  createTool(
+    engine,
+    { ...tool, env: LOCALE },
+    { ...WITH_HOST_NAMES, User: user, WorkingDir: '/tmp', HostConfig },
+  ).catch((cause: unknown) => {
+    if (!isNotFound(cause)) throw cause;
+    throw finding(`${name}: the image ${tool.image}, which the backup was made with, is missing`, {
+      code: 'no-image',
+      node: name,
+      cause,
+    });
+  });
 
 /** Runs a program to its end. The caller decides what its exit code means. @param read consumes its standard output. Default: returns it as text */
 export async function runSidecar<T = string>(
