@@ -2,7 +2,7 @@
 import { Agent, type ClientRequest, type ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-/** Node.js does not count a connection towards `maxSockets` until it is open, so on a slow engine every request would start a program. */
+/** On a slow engine, every request would otherwise start a program. */
 const MOST_DIALS = 2;
 
 /** The method by which Node.js hands a request to an agent; its types leave it out. */
@@ -17,7 +17,8 @@ export class DialingAgent extends Agent implements Dispatcher {
   #dials = 0;
 
   constructor(dial: () => Promise<Duplex>) {
-    super({ keepAlive: true, maxSockets: 8, maxFreeSockets: 4 });
+    // No `maxSockets`: each stream of events keeps its connection, and a drill may watch any number of containers.
+    super({ keepAlive: true, maxFreeSockets: 4 });
     this.#dial = dial;
     this.on('free', () => this.#dispatch());
   }

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { get } from 'node:http';
-import { connect } from 'node:net';
+import { createServer, get } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
@@ -49,4 +49,20 @@ test('every request gets the error if no connection can be opened', async () => 
   const { ask } = await slowServer(() => Promise.reject(new Error('it does not listen')));
   const reasons = await Promise.all(PATHS.map((path) => ask(path).catch((error: Error) => error.message)));
   expect(new Set(reasons)).toEqual(new Set(['it does not listen']));
+});
+
+test('answers a request beside many streams that never end', { timeout: 10_000 }, async () => {
+  const server = createServer(({ url }, answer) =>
+    url === '/events' ? answer.flushHeaders() : answer.end(url),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const agent = new DialingAgent(async () => connect((server.address() as AddressInfo).port, '127.0.0.1'));
+  onTestFinished(() => {
+    agent.destroy();
+    server.close();
+  });
+  const ask = (path: string) => once(get({ host: 'node', path, agent }), 'response');
+  for (let streams = 0; streams < 20; streams++) await ask('/events');
+  const [answer] = await ask('/later');
+  expect(await text(answer)).toBe('/later');
 });
