@@ -31,7 +31,9 @@ export async function openHosterEngine(machine: ImageRecipe): Promise<HosterEngi
   const recipes = [nodeRecipe, machine, ...USUAL];
   await Promise.all([sweepEmbedded(), ...recipes.map((recipe) => debianImage(recipe))]);
   await using opened = new AsyncDisposableStack();
-  const home = opened.adopt(await createHome(), async (one) => void (await removeLab(one)));
+  const home = opened.adopt(await createHome(), async (one) => {
+    await removeLab(one);
+  });
   const data = join(home, 'data');
   const loads = recipes.map((recipe) => importOf({ reference: localReference(recipe) }, recipe));
   const options = { signal: new AbortController().signal, givesWay: false };
