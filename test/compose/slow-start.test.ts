@@ -60,5 +60,5 @@ test('does not wait for the RTO if a service also fails on empty volumes', async
   expect(outcome(await night('offline', '--rto', '60'))).toMatch(closed);
   const second = await night('offline');
   expect(outcome(second)).toMatch(closed);
-  expect(second.seconds).toBeLessThan(300);
+  expect(second.seconds).toBeLessThan(180);
 });
