@@ -9,7 +9,7 @@ import { withSignal } from '../../support/trace.ts';
 type ContainerSpec = NonNullable<ServiceSpec['TaskTemplate']['ContainerSpec']>;
 type Mounts = NonNullable<ContainerSpec['Mounts']>;
 
-/** For a service that is held back. Only tasks with the change start afterwards. */
+/** For a service that is held back. Its old tasks don't start afterwards, unless it is global and has `order: start-first`. */
 export async function editContainer(
   swarm: Swarm,
   service: string,
