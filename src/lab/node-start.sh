@@ -59,7 +59,7 @@ elif [ -f $file ]; then
   mount_file $file /var/lib/docker/folders
 fi
 
-# The directories that data-disk.ts and database-folders.ts have put there.
+# The directories that data-disk.ts and folders-on-disk.ts have put there.
 if [ -f /var/lib/docker/folders/.mounted ]; then
   while IFS= read -r top; do
     mkdir -p "$top"

@@ -27,6 +27,14 @@ export type ToolSpec = Omit<ToolOptions, 'input'> & {
   readonly image: string;
 };
 
+/** What a container needs to have a certain volume or directory at /volume. */
+export interface VolumeAccess {
+  readonly engine: Engine;
+  readonly settings: Partial<ContainerSpec>;
+  /** Comes before its command. */
+  readonly wrapper: readonly string[];
+}
+
 /** Of the usual 1024. */
 const LOW_SHARES = 128;
 

@@ -3,7 +3,7 @@ import { describeGone } from '../lab/named/missing.ts';
 import { parseImageName } from '../lab/named/name.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { ProofRow } from '../model/disaster.ts';
-import { putFoldersOnDisk } from '../pipeline/deploy/database-folders.ts';
+import { putFoldersOnDisk } from '../pipeline/deploy/folders-on-disk.ts';
 import type { ReadDrill } from '../pipeline/plan/read-drill.ts';
 import { seeStarted } from '../pipeline/restore/runbook/started.ts';
 import { restoreSwarm } from '../pipeline/restore/swarm/restore-swarm.ts';
@@ -26,8 +26,12 @@ export async function prepareSwarm(
   empty: OnEmptySwarm,
 ): Promise<readonly ProofRow[]> {
   const session = sessionOn(read, empty);
+  // A runbook may rename a directory, which fails for a mount point.
+  const filled = empty.found.stored.flatMap(({ target, item, mounted }) =>
+    target.kind === 'files' && item.restoreTo && !mounted && !read.runbook ? target.source : [],
+  );
   // Finish the search for manifests now, so that it does not count as recovery time.
-  await Promise.all([putFoldersOnDisk(session), empty.found.manifestSearch]);
+  await Promise.all([putFoldersOnDisk(session, filled), empty.found.manifestSearch]);
   return restorer.prepare(session, empty.found);
 }
 

@@ -2,6 +2,8 @@
 // limits, stalls and private images. One machine for all tests, in the order in which a new user meets them.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { nodeRecipe } from '../../src/lab/image/engine-versions.ts';
@@ -14,13 +16,21 @@ import { engineSource } from '../../src/lab/named/sources.ts';
 import { findLabelled } from '../../src/lab/sweep.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
-import { DockerHost } from '../support/docker/docker-host.ts';
+import { DockerHost, USER } from '../support/docker/docker-host.ts';
 import { needs } from '../support/needs.ts';
 
 /** The only image of the user's application, which needs a login. */
 const PRIVATE = 'registry.example/shop/db:1';
 const LOGIN = 'ann:secret';
 const RUN = ['run', 'single-manager', '--no-check'];
+
+/** Makes a repository of each tool in the directory $0. */
+const BACK_UP = `mkdir -p "$0/uploads"; cd "$0"
+echo end | dd of=uploads/disk.img bs=1M seek=16 status=none; setfattr -n user.note -v kept uploads/disk.img
+export RESTIC_PASSWORD=made-up BORG_PASSPHRASE=made-up BORG_BASE_DIR=$PWD/borg-home
+restic --no-cache -r restic init; restic --no-cache -r restic backup uploads
+borg init -e repokey borg; borg create borg::one uploads
+rm -r uploads; chown -R ${USER} .`;
 
 describe.for(['docker', 'containerd'] as const)(
   'an ordinary user, with the image store of %s',
@@ -150,6 +160,53 @@ describe.for(['docker', 'containerd'] as const)(
         expect(stdout).toMatch(new RegExp(`^lab: pulling ${image}: done, \\d+ MB in `, 'm'));
       expect(await leftovers()).toEqual([]);
     });
+
+    // A tar would lose the attribute and the hole.
+    test(
+      'has restic and borg write into a volume and a bind mount of the lab',
+      needs('restic', 'borg', 'attributes'),
+      async () => {
+        const store = join(host.home, 'store');
+        await execa('sh', ['-ec', BACK_UP, store]);
+        // The engine of this test has its own root directory.
+        const { stdout: tar } = await execa('tar', ['-cP', store], {
+          encoding: 'buffer',
+          stripFinalNewline: false,
+        });
+        await host.succeed('tar -xP', { user: 0, input: Readable.from([tar]) });
+        const mounts = { borg: '/srv/shop/uploads', restic: 'uploads' };
+        const web = {
+          image: 'debian:trixie-slim',
+          command: ['sleep', 'infinity'],
+          init: true,
+          volumes: Object.entries(mounts).map(([tool, source]) => `${source}:/${tool}`),
+        };
+        await using drill = await host.writeFiles({
+          'deploy/shop.yml': stringify({ services: { web }, volumes: { uploads: {} } }),
+          'drills/backup.env': 'RESTIC_PASSWORD=made-up\nBORG_PASSPHRASE=made-up\n',
+          'drills/shop.drill.yml': stringify({
+            stack: { shop: '../deploy/shop.yml' },
+            restore: Object.fromEntries(
+              Object.entries(mounts).map(([tool, source]) => [
+                source,
+                { files: '/uploads', from: { [tool]: join(store, tool), env: 'backup.env' } },
+              ]),
+            ),
+            expect: Object.keys(mounts).map((tool) => ({
+              in: 'web',
+              command: `cd /${tool}; echo $(getfattr --only-values -n user.note disk.img) $(($(du -m disk.img | cut -f1) < 8))`,
+              contains: 'kept 1',
+            })),
+          }),
+        });
+        const { exitCode, stdout, stderr } = await host.swarmDrill([
+          'run',
+          join(drill.path, 'drills/shop.drill.yml'),
+        ]);
+        expect(exitCode, `${stdout}${stderr}`).toBe(0);
+        expect(await leftovers()).toEqual([]);
+      },
+    );
 
     test('finds nothing of a run whose engine was restarted', async () => {
       const run = host.start([...RUN, '--verbose']);

@@ -7,7 +7,7 @@ import type { Scope } from '../../support/scope.ts';
 import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
-import { putFoldersOnDisk } from '../../pipeline/deploy/database-folders.ts';
+import { putFoldersOnDisk } from '../../pipeline/deploy/folders-on-disk.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
 import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { Calendar } from './nights/calendar.ts';

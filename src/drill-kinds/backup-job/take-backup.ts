@@ -14,7 +14,7 @@ import { findService } from '../../project/mounts/lookup.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { findBackup } from '../../restorer/find-backup.ts';
 import type { FoundBackup } from '../../restorer/found-backup.ts';
-import { directoryInLab } from '../../restorer/lab/lab-machines.ts';
+import { isWrittenDirectly } from '../../restorer/lab/lab-machines.ts';
 import { restorerOf } from '../../restorer/restorer.ts';
 import { askOwn } from '../../support/own-question.ts';
 import { step } from '../../support/trace.ts';
@@ -81,7 +81,7 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   ]);
   const dropped = findDropped(found.stored, (source) => {
     const services = read.targets.flatMap((one) => (copiesOf(one).includes(source) ? one.services : []));
-    return directoryInLab(session.swarm, homeOf(session, services), source) !== undefined;
+    return isWrittenDirectly(session.swarm, homeOf(session, services), source);
   });
   return {
     read,

@@ -2,6 +2,7 @@
 // connect to, which proves the data in the volume before the service may start on it.
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import type { ContainerSpec } from '../engine/api.ts';
 import { isNotFound } from '../engine/errors.ts';
 import { execInContainer } from '../engine/process.ts';
 import type { ContainerProcess } from '../engine/start-process.ts';
@@ -17,8 +18,8 @@ interface SidecarSpec extends Pick<ToolOptions, 'argv' | 'volumes' | 'files' | '
   readonly image: string;
   /** User and group, as numbers: `999:999`. */
   readonly user: string;
-  /** Folder of the node to path in the container. Unlike with `volumes`, the engine does not create a missing one. */
-  readonly reads?: Readonly<Record<string, string>>;
+  /** Override the usual ones. */
+  readonly settings?: Partial<ContainerSpec>;
 }
 
 export interface SidecarResult<T> {
@@ -32,11 +33,13 @@ const LOCALE = { LC_ALL: 'C', TZ: 'UTC' };
 /** A server in the user's image may look up `localhost`, or its own name. */
 const WITH_HOST_NAMES = { NetworkDisabled: false };
 
-const create = ({ name, engine }: Node, { user, ...tool }: SidecarSpec, HostConfig = {}): Promise<string> =>
+type Host = Pick<Node, 'name' | 'engine'>;
+
+const create = ({ name, engine }: Host, { user, settings, ...tool }: SidecarSpec): Promise<string> =>
   createTool(
     engine,
     { ...tool, env: LOCALE },
-    { ...WITH_HOST_NAMES, User: user, WorkingDir: '/tmp', HostConfig },
+    { ...WITH_HOST_NAMES, User: user, WorkingDir: '/tmp', ...settings },
   ).catch((cause: unknown) => {
     if (!isNotFound(cause)) throw cause;
     throw finding(`${name}: the image ${tool.image}, which the backup was made with, is missing`, {
@@ -48,17 +51,11 @@ const create = ({ name, engine }: Node, { user, ...tool }: SidecarSpec, HostConf
 
 /** Runs a program to its end. The caller decides what its exit code means. @param read consumes its standard output. Default: returns it as text */
 export async function runSidecar<T = string>(
-  node: Node,
+  node: Host,
   spec: SidecarSpec,
   read?: (stdout: Readable) => Promise<T>,
 ): Promise<SidecarResult<T>> {
-  const Mounts = Object.entries(spec.reads ?? {}).map(([Source, Target]) => ({
-    Type: 'bind',
-    Source,
-    Target,
-    ReadOnly: true,
-  }));
-  const container = await create(node, spec, spec.reads && { Mounts });
+  const container = await create(node, spec);
   let running: ContainerProcess | undefined;
   try {
     running = await node.engine.containers.startAttached(container, spec.input);
@@ -106,7 +103,10 @@ export async function withSidecarServer<T>(
 ): Promise<T> {
   const { code, signal } = options;
   const { containers } = node.engine;
-  const id = await create(node, options, { LogConfig: { Type: 'json-file', Config: {} } });
+  const id = await create(node, {
+    ...options,
+    settings: { HostConfig: { LogConfig: { Type: 'json-file', Config: {} } } },
+  });
   const server: SidecarServer = {
     run: (argv, input = '') => execInContainer(node.engine, id, argv, { input, env: ['LC_ALL=C', 'TZ=UTC'] }),
     until: <A>(what: string, ask: () => Promise<Answer<A>>) =>

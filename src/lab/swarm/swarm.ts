@@ -7,6 +7,7 @@ import { execInContainer } from '../engine/process.ts';
 import type { ExecOptions } from '../engine/start-process.ts';
 import { imageReference } from '../image/images.ts';
 import type { LabFacts } from '../lab.ts';
+import type { VolumeAccess } from '../tool-container.ts';
 import { type Seconds, seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { DrillError, labFailure, reasonOf, usage } from '../../support/errors.ts';
@@ -197,9 +198,9 @@ export class Swarm {
     return { hasIpvs: kernel.includes('ip_vs'), hasEsp: kernel.includes('esp') };
   }
 
-  /** @internal Whether containers of the node can mount the folders of this process. Those of a lab never can. */
-  isThisMachine(_node: Node): boolean {
-    return false;
+  /** @internal Returns how a container that can mount the folders of this process gets a node's volume or folder; undefined if none can. */
+  async accessFromHere(_node: Node, _source: string): Promise<VolumeAccess | undefined> {
+    return undefined;
   }
 
   /** Adds labels to the ready node of that name. */

@@ -9,7 +9,7 @@ import { runAsRoot, type Volume } from '../../lab/containers/volume.ts';
 import type { Counted } from '../../model/contents.ts';
 import type { Finding } from '../../model/finding.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
-import type { Packed, RunRestore, StoredEntry, StoredItem } from '../../sources/store.ts';
+import type { Packed, StoredEntry, StoredItem } from '../../sources/store.ts';
 import { linesOf } from '../../sources/tool.ts';
 import { finding } from '../../support/errors.ts';
 import { streamProgram } from '../../support/program/command.ts';
@@ -56,9 +56,13 @@ export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   const directory = localDirectory(volume);
   if (item.restoreTo && directory !== undefined)
     return fillDirectory(directory, await item.packed(), item.restoreTo);
-  const inContainer: RunRestore = async (command) => fillInContainer(volume, await item.packed(), command);
+  const access = item.restoreBy && (await volume.swarm.accessFromHere(volume.node, volume.name));
   // After a failure, the tar shows whether the container was at fault, or else gives the reason.
-  if (volume.swarm.isThisMachine(volume.node) && (await item.restoreBy?.(inContainer))) return;
+  if (
+    access &&
+    (await item.restoreBy(async (tool) => fillInContainer(volume, access, await item.packed(), tool)))
+  )
+    return;
   if (item.kind === 'directory')
     return unpack(volume, await item.open({ allowsSparse: true }), await item.packed());
   const { kind, stream } = await openDump(await openDecrypted(item), item.path);

@@ -5,6 +5,7 @@ import { currentContext, DEFAULT_ENGINE, isEmbedded, namedEngine } from '../../l
 import { openEndpoint } from '../../lab/engine/endpoint.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { howToReach } from '../../lab/engine/reach.ts';
+import type { VolumeAccess } from '../../lab/tool-container.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { seconds } from '../../support/clock.ts';
 import { labFailure, reasonOf, usage } from '../../support/errors.ts';
@@ -37,6 +38,8 @@ export interface Machine extends AsyncDisposable {
   readonly hasOwnCli: boolean;
   /** Returns where this process finds the files of a volume or directory; undefined if only a container can reach them. */
   directoryOf(source: string, disk: { readonly isHere: boolean }): Promise<string | undefined>;
+  /** Returns how a container that can mount the folders of this process gets a volume or directory; undefined if none can. */
+  accessFromHere(source: string): Promise<VolumeAccess | undefined>;
 }
 
 /**
@@ -78,11 +81,16 @@ export async function openMachine(named: string | undefined, subject: string): P
     images: new HelperImages(engine),
     hasOwnCli: false,
     directoryOf: async (source, { isHere }) => (isHere ? findDirectory(engine, source) : undefined),
+    accessFromHere: async (source) =>
+      address.startsWith('unix://')
+        ? { engine, settings: { HostConfig: { Binds: [`${source}:/volume`] } }, wrapper: [] }
+        : undefined,
     [Symbol.asyncDispose]: async () => endpoint[Symbol.asyncDispose](),
   };
 }
 
-async function findDirectory(engine: Engine, source: string): Promise<string | undefined> {
+/** Returns the path of a volume or directory on its machine. */
+export async function findDirectory(engine: Engine, source: string): Promise<string | undefined> {
   const volume = source.startsWith('/') ? undefined : await engine.volumes.inspect(source);
   // Other volumes are mounted only while a container runs.
   const isPlain = !volume || (volume.Driver === 'local' && volume.Options?.['device'] === undefined);

@@ -2,6 +2,7 @@
 import type { ImageFact, LabFacts } from '../../lab/lab.ts';
 import { Node } from '../../lab/swarm/node/node.ts';
 import { Swarm } from '../../lab/swarm/swarm.ts';
+import type { VolumeAccess } from '../../lab/tool-container.ts';
 import type { Helper } from './helper.ts';
 
 /** A container that sees the processes of its machine. */
@@ -26,10 +27,8 @@ export class RealSwarm extends Swarm {
     this.#here.set(`${node} ${source}`, directory);
   }
 
-  override isThisMachine({ name }: Node): boolean {
-    return this.#helpers.some(
-      ({ machine }) => machine.name === name && machine.address.startsWith('unix://'),
-    );
+  override async accessFromHere({ name }: Node, source: string): Promise<VolumeAccess | undefined> {
+    return this.#helpers.find(({ machine }) => machine.name === name)?.machine.accessFromHere(source);
   }
 
   override localDirectory({ name }: Node, source: string): string | undefined {

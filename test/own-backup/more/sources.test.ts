@@ -104,11 +104,11 @@ const MOUNTS: Readonly<Record<Row['mount'], Mount>> = {
 const LETTER = 'Dear customer,\n'.repeat(40_000);
 const WRITTEN = new Date('2026-01-02T03:04:05Z');
 
-/** What the service has to find: the contents, owner, mode, time and second name of a file, a symlink, and an empty directory. */
+/** What the service has to find: the contents, owner, mode, time, attribute and second name of a file, a symlink, and an empty directory. */
 const UPLOADS = {
   in: 'web',
-  command: `cd /uploads; echo $(sha256sum <latest; stat -c '%u:%g %a %Y %h' '2026/Grüße #1.txt'; readlink latest; stat -c %F 2026/drafts)`,
-  contains: `${sha256(LETTER)} - 33:34 640 ${Number(WRITTEN) / 1000} 2 2026/letter.txt directory`,
+  command: `cd /uploads; echo $(sha256sum <latest; stat -c '%u:%g %a %Y %h' '2026/Grüße #1.txt'; readlink latest; stat -c %F 2026/drafts; getfattr --only-values -n user.note 2026/letter.txt)`,
+  contains: `${sha256(LETTER)} - 33:34 640 ${Number(WRITTEN) / 1000} 2 2026/letter.txt directory sent`,
 };
 
 async function writeData(): Promise<void> {
@@ -116,6 +116,7 @@ async function writeData(): Promise<void> {
   await shop.write('srv/uploads/2026/letter.txt', LETTER, WRITTEN);
   await chown(letter, 33, 34);
   await chmod(letter, 0o640);
+  await execa('setfattr', ['-n', 'user.note', '-v', 'sent', letter]);
   await link(letter, join(letter, '../Grüße #1.txt'));
   await mkdir(join(letter, '../drafts'));
   await symlink('2026/letter.txt', join(shop.data, 'uploads/latest'));
@@ -138,7 +139,9 @@ async function fillBucket(): Promise<Source> {
   const encrypter = new Encrypter();
   encrypter.addRecipient(await identityToRecipient(identity));
   await shop.write('s3/backup/postgres/shop.sql.age', Buffer.from(await encrypter.encrypt(dumpOfShop())));
-  await execa('tar', ['-czf', 's3/backup/uploads.tar.gz', '-C', 'srv', 'uploads'], { cwd: shop.path });
+  await execa('tar', ['--xattrs', '-czf', 's3/backup/uploads.tar.gz', '-C', 'srv', 'uploads'], {
+    cwd: shop.path,
+  });
   await shop.write('ops/age.key', identity);
   await shop.write('ops/s3.env', 'AWS_ACCESS_KEY_ID=drill\nAWS_SECRET_ACCESS_KEY=made-up\n');
   const { url } = undo.use(await serveBuckets(join(shop.path, 's3')));
@@ -155,7 +158,7 @@ async function backUpEverywhere(): Promise<Record<Row['source'], Source>> {
   await execa('borg', ['create', '--compression=none', '::shop-{now}', shop.data], { env });
   await mkdir(join(shop.path, 'archives'));
   const today = new Date().toISOString().slice(0, 10);
-  await execa('tar', ['-czf', `archives/shop-${today}.tar.gz`, 'srv'], { cwd: shop.path });
+  await execa('tar', ['--xattrs', '-czf', `archives/shop-${today}.tar.gz`, 'srv'], { cwd: shop.path });
   const below = (root: string) => (file: string) => join(root, file);
   return {
     restic: { from: { restic: '../backup', env: '../ops/backup.env' }, path: below(shop.data) },
@@ -181,33 +184,40 @@ async function writeDrill(row: Row, { from, path }: Source): Promise<string> {
   } as BackupDrillInput);
 }
 
-describe('a stored backup', needs('root', 'restic', 'borg', 'rclone', 'GNU tar', 'python3'), () => {
-  let reports: Readonly<Record<string, Report>>;
+describe(
+  'a stored backup',
+  needs('root', 'restic', 'borg', 'rclone', 'GNU tar', 'python3', 'attributes'),
+  () => {
+    let reports: Readonly<Record<string, Report>>;
 
-  beforeAll(async () => {
-    shop = undo.use(await Shop.open());
-    await shop.writeImages(
-      { names: [IMAGE], base: toolsRecipe },
-      { names: [WITH_VOLUME], base: toolsRecipe, volumes: ['/uploads'] },
-      { names: ['mariadb:11.8'], base: mariadbImage },
-      { names: ['valkey/valkey:8'], base: valkeyImage },
-    );
-    await writeData();
-    const sources = await backUpEverywhere();
-    const drills: Record<string, string> = {};
-    for (const row of ROWS) drills[nameOf(row)] = await writeDrill(row, sources[row.source]);
-    reports = await runDrills(drills);
-  });
-  afterAll(() => undo.disposeAsync());
+    beforeAll(async () => {
+      shop = undo.use(await Shop.open());
+      await shop.writeImages(
+        { names: [IMAGE], base: toolsRecipe },
+        { names: [WITH_VOLUME], base: toolsRecipe, volumes: ['/uploads'] },
+        { names: ['mariadb:11.8'], base: mariadbImage },
+        { names: ['valkey/valkey:8'], base: valkeyImage },
+      );
+      await writeData();
+      const sources = await backUpEverywhere();
+      const drills: Record<string, string> = {};
+      for (const row of ROWS) drills[nameOf(row)] = await writeDrill(row, sources[row.source]);
+      reports = await runDrills(drills);
+    });
+    afterAll(() => undo.disposeAsync());
 
-  test.for(ROWS)('is recovered from $source, with $database, a $orchestrator file and its $mount', (row) => {
-    const { verdict, reason, checks, topology } = reports[nameOf(row)] as Report;
-    expect(verdict, reason).toBe('recovered');
-    expect(checks).toContainEqual(expect.objectContaining({ kind: 'files-arrived', result: 'pass' }));
-    // Neither expectation holds on empty volumes.
-    expect(checks).toContainEqual(
-      expect.objectContaining({ kind: 'needs-data', result: 'pass', compared: 2 }),
+    test.for(ROWS)(
+      'is recovered from $source, with $database, a $orchestrator file and its $mount',
+      (row) => {
+        const { verdict, reason, checks, topology } = reports[nameOf(row)] as Report;
+        expect(verdict, reason).toBe('recovered');
+        expect(checks).toContainEqual(expect.objectContaining({ kind: 'files-arrived', result: 'pass' }));
+        // Neither expectation holds on empty volumes.
+        expect(checks).toContainEqual(
+          expect.objectContaining({ kind: 'needs-data', result: 'pass', compared: 2 }),
+        );
+        expect(topology?.workers).toBe(row.mount === 'volume on a worker' ? 1 : 0);
+      },
     );
-    expect(topology?.workers).toBe(row.mount === 'volume on a worker' ? 1 : 0);
-  });
-});
+  },
+);

@@ -1,7 +1,7 @@
 // Replaces the destroyed nodes of a swarm of which some survive.
 import { initialiseSwarm } from '../../../lab/swarm/membership.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
-import { putFoldersOnDisk } from '../../../pipeline/deploy/database-folders.ts';
+import { putFoldersOnDisk } from '../../../pipeline/deploy/folders-on-disk.ts';
 import { copyFiles, createBindSources } from '../../../pipeline/deploy/host-files.ts';
 import type { PlannedNode } from '../../../pipeline/deploy/nodes.ts';
 import { servicesOf, type Session } from '../../../pipeline/deploy/session.ts';

@@ -1,5 +1,8 @@
 // A node of a swarm, as one of two types: running or stopped. It is only accessed through `docker exec`, so it opens no port.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
+import type { Labels } from '../../engine/api.ts';
 import { connect, connectInside } from '../../engine/connect.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { ignoreNotFound } from '../../engine/errors.ts';
@@ -9,7 +12,7 @@ import { requireEngineVersion } from '../../image/engine-versions.ts';
 import { imageReference } from '../../image/images.ts';
 import { DRILL_LABEL, OWNER_LABEL, RUN_LABEL } from '../../labels.ts';
 import type { LabFacts, EngineVersion } from '../../lab.ts';
-import { startTool, type ToolOptions } from '../../tool-container.ts';
+import { startTool, type ToolOptions, type VolumeAccess } from '../../tool-container.ts';
 import { type Seconds, seconds } from '../../../support/clock.ts';
 import { commandReason } from '../../../support/program/command-reason.ts';
 import { reasonOf } from '../../../support/errors.ts';
@@ -32,6 +35,8 @@ interface HelperOptions extends Pick<ToolOptions, 'argv' | 'input'> {
 
 /** A helper is neither a node nor a part with a log, so it gets no other labels of the node. */
 const HELPER_LABELS = [RUN_LABEL, DRILL_LABEL, OWNER_LABEL];
+const labelsOfHelper = ({ labels }: NodeSpec): Labels =>
+  Object.fromEntries(HELPER_LABELS.map((label) => [label, labels[label] ?? '']));
 
 interface NodeParts {
   readonly lab: LabFacts;
@@ -201,7 +206,7 @@ export class Node extends AnyNode {
       outer,
       { image: imageReference(lab, 'tools'), ...program },
       {
-        Labels: Object.fromEntries(HELPER_LABELS.map((label) => [label, spec.labels[label] ?? ''])),
+        Labels: labelsOfHelper(spec),
         HostConfig:
           shares === 'network'
             ? { NetworkMode: node, CapAdd: ['NET_ADMIN'] }
@@ -213,6 +218,18 @@ export class Node extends AnyNode {
   /** The same to its end; returns its standard output. @throws DrillError `command-failed` */
   async execInHelper(options: HelperOptions & { readonly input?: string }): Promise<string> {
     return completedOutput(await this.startHelper(options), { argv: options.argv, where: this.name });
+  }
+
+  /** @internal Returns how a container beside the node, with the image of the tools, gets a directory of the node. */
+  async accessBeside(directory: string): Promise<VolumeAccess> {
+    const { spec, outer } = this.parts;
+    const { State } = await outer.containers.inspect(this.id);
+    const program = readFileSync(join(import.meta.dirname, 'attach-directory.py'), 'utf8');
+    return {
+      engine: outer,
+      settings: { Labels: labelsOfHelper(spec), HostConfig: { PidMode: 'host', Privileged: true } },
+      wrapper: ['python3', '-I', '-S', '-c', program, String(State.Pid), directory],
+    };
   }
 }
 
