@@ -45,12 +45,9 @@ for (const name of databases())
     collections.push({ name: name + '.' + one.name, collection, estimate: one.type === 'collection' ? Number(collection.estimatedDocumentCount()) : null });
   }`;
 
-/** Counting more documents takes long, and the estimate of a server that has just loaded them is exact. */
-const MOST_COUNTED = 1_000_000;
-
 /** A server that starts on a snapshot of its files replays its journal, but keeps the estimates of its last checkpoint. */
 const COUNT = `${COLLECTIONS}
-for (const { name, collection, estimate } of collections) print((estimate > ${MOST_COUNTED} ? estimate : collection.countDocuments({})) + ' ' + name);`;
+for (const { name, collection } of collections) print(collection.countDocuments({}) + ' ' + name);`;
 
 /** The server's error code. */
 const MAX_TIME_EXPIRED = 50;
