@@ -1,5 +1,5 @@
 // Holds a service back until its data is restored, with a placement constraint that no node meets yet.
-import type { ServiceSpec } from '../../engine/api.ts';
+import type { ServiceSpec, TaskInspection } from '../../engine/api.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import { editService } from './edit-service.ts';
@@ -28,22 +28,39 @@ export function withHold(spec: ServiceSpec, isHeld: boolean): ServiceSpec {
   return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, Constraints } } };
 }
 
-/** An update replaces one task after the other, and would wait for ever for the first: the others would start without the constraint. */
-export async function holdService(engine: Engine, { Name, UpdateConfig, Mode }: ServiceSpec): Promise<void> {
+export const holdService = (engine: Engine, service: ServiceSpec): Promise<void> =>
+  editAtOnce(
+    engine,
+    service,
+    (spec) => withHold(spec, true),
+    ({ Spec, Status }) =>
+      ['new', 'pending'].includes(Status.State) &&
+      !Spec.Placement?.Constraints?.includes(startConstraint(service.Name)),
+  );
+
+/**
+ * Edits a service whose tasks can't start. A usual update replaces one task after the other, or starts the new one first. It would wait for
+ * ever, and the old tasks would start when the service is released.
+ * @param isOld whether a task has to be replaced
+ */
+export async function editAtOnce(
+  engine: Engine,
+  { Name, UpdateConfig, Mode }: ServiceSpec,
+  edit: (spec: ServiceSpec) => ServiceSpec,
+  isOld: (task: TaskInspection, service: ServiceSpec) => boolean,
+): Promise<void> {
   const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
   const atOnce = isJob ? undefined : { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' };
-  await editService(engine, Name, (spec) => ({ ...withHold(spec, true), UpdateConfig: atOnce }));
+  await editService(engine, Name, (spec) => ({ ...edit(spec), UpdateConfig: atOnce }));
+  const { Spec } = await engine.services.inspect(Name);
   await waitUntil(`the tasks of ${Name}`, async () => {
-    const free = (await engine.tasks.list({ service: [Name] })).filter(
-      ({ DesiredState, Spec, Status }) =>
-        ['ready', 'running'].includes(DesiredState) &&
-        ['new', 'pending'].includes(Status.State) &&
-        !Spec.Placement?.Constraints?.includes(startConstraint(Name)),
+    const old = (await engine.tasks.list({ service: [Name] })).filter(
+      (task) => ['ready', 'running'].includes(task.DesiredState) && isOld(task, Spec),
     );
     // Swarm does not update the task of a global service on a paused node.
-    return free.length === 0 || Mode?.Global
+    return old.length === 0 || Mode?.Global
       ? { done: true }
-      : { notYet: `${free.length} are not held back yet` };
+      : { notYet: `${old.length} are not replaced yet` };
   });
   if (!isJob) await editService(engine, Name, (spec) => ({ ...spec, UpdateConfig }));
 }
