@@ -10,7 +10,9 @@ has_module() {
 has_module overlay && echo overlay
 has_module vxlan && echo vxlan
 has_module ip_vs
-[ -e /proc/net/ip_vs ] && echo ip_vs
+# Only the initial user namespace, which maps all IDs, may configure IPVS. A rootless engine has another one.
+is_initial() { [ ! -e /proc/self/uid_map ] || grep -Eq '^ *0 +0 +4294967295$' /proc/self/uid_map; }
+[ -e /proc/net/ip_vs ] && is_initial && echo ip_vs
 
 # What an engine does for each other node of an encrypted overlay network.
 ip xfrm state add src 127.0.0.1 dst 127.0.0.1 proto esp spi 1 mode transport \

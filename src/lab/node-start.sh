@@ -73,10 +73,13 @@ mount --make-rshared / || true
 # Left by an unclean stop; after a restart they would name processes of other programs.
 rm -f /run/docker.pid /var/run/docker.pid /run/containerd/containerd.pid
 
-# Start containerd first: an engine that starts its own only looks for it once a second.
-containerd --log-level error --address /run/containerd.sock --root /var/lib/docker/containerd/daemon --state /run/containerd-state &
-until [ -S /run/containerd.sock ]; do sleep 0.02; done
+# Start containerd first: an engine that starts its own only looks for it once a second. Newer images of Docker 29 have it inside dockerd.
+if command -v containerd >/dev/null; then
+  containerd --log-level error --address /run/containerd.sock --root /var/lib/docker/containerd/daemon --state /run/containerd-state &
+  until [ -S /run/containerd.sock ]; do sleep 0.02; done
+  containerd=--containerd=/run/containerd.sock
+fi
 
 # Use existing images without asking a registry for their digests.
 export DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1
-exec dockerd --log-level "${SWARM_DRILL_LOG_LEVEL:-info}" --containerd /run/containerd.sock --host unix:///run/docker.sock "$@"
+exec dockerd --log-level "${SWARM_DRILL_LOG_LEVEL:-info}" ${containerd:+"$containerd"} --host unix:///run/docker.sock "$@"

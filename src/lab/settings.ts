@@ -10,21 +10,23 @@ export interface Obstacle {
 
 const ANOTHER = 'or specify another engine with --engine.';
 
+export const hasSecurityOption = ({ SecurityOptions }: EngineInfo, option: 'rootless' | 'userns'): boolean =>
+  (SecurityOptions ?? []).some((one) => one.split(',').includes(`name=${option}`));
+
 /** Nodes are privileged containers, which start containers themselves. */
-export function obstacleIn({ SecurityOptions, CgroupDriver, OSType }: EngineInfo): Obstacle | undefined {
-  const has = (option: string): boolean =>
-    (SecurityOptions ?? []).some((one) => one.split(',').includes(`name=${option}`));
+export function obstacleIn(info: EngineInfo): Obstacle | undefined {
+  const { CgroupDriver, OSType } = info;
   if (OSType === 'windows')
     return {
       detail: 'it runs Windows containers, but lab nodes are Linux containers',
       fix: `Switch Docker Desktop to Linux containers, ${ANOTHER}`,
     };
-  if (has('userns'))
+  if (hasSecurityOption(info, 'userns'))
     return {
       detail: 'it uses userns-remap, so it refuses the privileged containers that lab nodes need',
       fix: `Remove userns-remap from /etc/docker/daemon.json and restart Docker, ${ANOTHER}`,
     };
-  if (has('rootless') && CgroupDriver === 'none')
+  if (hasSecurityOption(info, 'rootless') && CgroupDriver === 'none')
     return {
       detail: 'it runs rootless without cgroups, so lab nodes cannot start containers',
       fix: `Let systemd delegate cgroups (https://docs.docker.com/engine/security/rootless/tips/#limiting-resources), ${ANOTHER}`,

@@ -39,7 +39,7 @@ async function checkTar(): Promise<DoctorRow[]> {
     return [];
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    const detail = `for drills of your own backups, ${error.message}. Other drills run without GNU tar`;
+    const detail = `for drills of your own backups and backup jobs, ${error.message}. Other drills run without GNU tar`;
     return [{ subject: 'tar', state: 'unproven', detail, fix: error.hint ?? '' }];
   }
 }

@@ -31,7 +31,7 @@ export async function checkEngine(
     const reasons = tried.join('; ');
     const usual = named
       ? 'Start the engine, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.'
-      : 'Start Docker, or specify an engine with --engine. Without Docker, swarm-drill can start its own engine (the "embedded lab"), if the checks below pass.';
+      : 'Start Docker, or specify an engine with --engine. Without Docker, swarm-drill can start its own engine (the "embedded lab"), once the checks below pass.';
     return [impossible(subject, reasons, howToReach(reasons) ?? usual)];
   }
   await using endpoint = await openEndpoint(host);

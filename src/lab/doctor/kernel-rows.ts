@@ -3,17 +3,20 @@ import { existsSync, readFileSync } from 'node:fs';
 import { hostname, release } from 'node:os';
 import { join } from 'node:path';
 import { reasonOf } from '../../support/errors.ts';
+import type { EngineInfo } from '../engine/api.ts';
 import { connect } from '../engine/connect.ts';
 import { openEndpoint } from '../engine/endpoint.ts';
+import type { Engine } from '../engine/engine.ts';
 import { findImage, toolsRecipe } from '../image/images.ts';
 import { probeKernel } from '../kernel.ts';
 import type { KernelFeature } from '../lab.ts';
+import { hasSecurityOption } from '../settings.ts';
 import { type DoctorRow, ok } from './row.ts';
 
 const MODULES = [
-  { module: 'overlay', state: "can't", consequence: 'lab nodes have no fast storage driver' },
-  { module: 'vxlan', state: 'unproven', consequence: 'overlay networks carry no traffic between nodes' },
-  { module: 'ip_vs', state: 'unproven', consequence: 'virtual IPs and the routing mesh carry no traffic' },
+  { module: 'overlay', consequence: 'lab nodes have no fast storage driver' },
+  { module: 'vxlan', consequence: 'overlay networks carry no traffic between nodes' },
+  { module: 'ip_vs', consequence: 'virtual IPs and the routing mesh carry no traffic' },
 ] as const;
 
 const notChecked = (why: string): DoctorRow => ({
@@ -24,18 +27,34 @@ const notChecked = (why: string): DoctorRow => ({
 
 export const OTHER_KERNEL = notChecked('the Docker engine may run on another machine');
 
-/** For the embedded lab, and an engine on this machine. It loads no module: a run does. */
-export const checkThisKernel = (): DoctorRow[] => [
-  ...moduleRows(release(), (module) => isLoaded(module) || isAvailable(module)),
+const ROOTLESS_IPVS: DoctorRow = {
+  subject: 'kernel: ip_vs',
+  state: 'unproven',
+  detail: 'a rootless engine may not use this module, so virtual IPs and the routing mesh carry no traffic',
+  fix: 'To test them, select an engine that runs as root with --engine.',
+};
+
+/** For the embedded lab, and an engine on this machine. It loads no module: a run does. @param required without it, no drill runs */
+export const checkThisKernel = (required?: KernelFeature): DoctorRow[] => [
+  ...moduleRows(release(), (module) => isLoaded(module) || isAvailable(module), required),
   cgroupRow(existsSync('/sys/fs/cgroup/cgroup.controllers')),
   ...checkProfiles(readProfiles()),
 ];
 
-/** A socket on this machine may lead to another kernel, as that of Docker Desktop or of a tunnel does. */
 export async function checkKernelOf(address: string): Promise<DoctorRow[]> {
   await using endpoint = await openEndpoint(address);
   const engine = connect(endpoint.host);
-  const { KernelVersion, Name, CgroupVersion } = await engine.info();
+  const info = await engine.info();
+  const rows = await checkKernel(engine, info);
+  if (!hasSecurityOption(info, 'rootless')) return rows;
+  return [...rows.filter(({ subject }) => subject !== ROOTLESS_IPVS.subject), ROOTLESS_IPVS];
+}
+
+/** A socket on this machine may lead to another kernel, as that of Docker Desktop or of a tunnel does. */
+async function checkKernel(
+  engine: Engine,
+  { KernelVersion, Name, CgroupVersion }: EngineInfo,
+): Promise<DoctorRow[]> {
   if (KernelVersion === release() && Name === hostname()) return checkThisKernel();
   const cgroups = CgroupVersion === undefined ? [] : [cgroupRow(CgroupVersion !== '1')];
   try {
@@ -87,13 +106,17 @@ function readProfiles(): string {
   }
 }
 
-const moduleRows = (version: string, has: (module: KernelFeature) => boolean): DoctorRow[] =>
-  MODULES.map(({ module, state, consequence }) => {
+const moduleRows = (
+  version: string,
+  has: (module: KernelFeature) => boolean,
+  required?: KernelFeature,
+): DoctorRow[] =>
+  MODULES.map(({ module, consequence }) => {
     const subject = `kernel: ${module}`;
     if (has(module)) return ok(subject, `available in kernel ${version}`);
     return {
       subject,
-      state,
+      state: module === required ? "can't" : 'unproven',
       detail: `kernel ${version} does not have this module, so ${consequence}`,
       fix: `On the engine's machine, install the package of your distribution that provides the module ${module}, or boot a kernel that has it.`,
     };

@@ -3,7 +3,7 @@ import type { PlaceHere } from '../../support/space/places.ts';
 
 export interface DoctorRow {
   readonly subject: string;
-  /** `can't`: this kind of lab is unavailable. `unproven`: drills run, but can't prove this. */
+  /** `can't`: no drill can run. `unproven`: drills run, but can't prove this. */
   readonly state: 'ok' | "can't" | 'unproven';
   readonly detail: string;
   readonly fix?: string;

@@ -210,7 +210,7 @@ test('doctor names a tar that is not GNU tar, with the remedy', async () => {
   const env = { PATH: `${bin}:${process.env['PATH']}` };
   const { stdout } = await swarmDrillWith(env, 'doctor', '--engine', 'tcp://127.0.0.1:9');
   expect(stdout).toMatch(
-    /warning +tar: for drills of your own backups, GNU tar is required, but this machine has bsdtar 3\.5\.3\. Other drills run without GNU tar\s+what to do: Install GNU tar/,
+    /warning +tar: for drills of your own backups and backup jobs, GNU tar is required, but this machine has bsdtar 3\.5\.3\. Other drills run without GNU tar\s+what to do: Install GNU tar/,
   );
 });
 

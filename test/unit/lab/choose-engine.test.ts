@@ -164,6 +164,13 @@ describe('doctor', () => {
     expect(await engineRow('home')).toMatchObject({ lab: true, state: 'ok' });
   });
 
+  test('marks a missing engine as failed only if no drill can run', AS_ROOT, async () => {
+    const { config } = await machineWith([], {}, { isRoot: true });
+    await rm(join(config, 'config.json'));
+    const { lab, state } = await engineRow();
+    expect(state).toBe(lab ? 'ok' : "can't");
+  });
+
   test('says that root gets the embedded lab', AS_ROOT, async () => {
     await machineWith([RUNNING], {}, { isRoot: true });
     expect((await engineRow()).detail).toContain('uses the embedded lab');

@@ -83,3 +83,14 @@ test('lets a pull decide where an engine can not ask its registry', async () => 
   expect(lab).toBe(true);
   expect(observed.find(({ subject }) => subject === 'images')).toMatchObject({ state: 'unproven' });
 });
+
+test('doctor warns that a rootless engine has no IPVS, whatever the kernel has', async () => {
+  await using engine = await startMockEngine({
+    info: { SecurityOptions: ['name=rootless'], CgroupDriver: 'systemd' },
+  });
+  const { lab, observed } = await runDoctor(engine.url);
+  expect(lab).toBe(true);
+  expect(observed.filter(({ subject }) => subject === 'kernel: ip_vs')).toMatchObject([
+    { state: 'unproven', detail: expect.stringContaining('rootless') as string },
+  ]);
+});
