@@ -12,7 +12,7 @@ const SIGNS = [
 /** The server accepts whatever a production server could have written. Not every version knows the `loose` options. */
 const OPTIONS = [
   '--max-allowed-packet=1G',
-  '--log-bin-trust-function-creators=1',
+  '--loose-log-bin-trust-function-creators=1',
   '--sql-mode=NO_AUTO_VALUE_ON_ZERO',
   '--loose-innodb-strict-mode=0',
   '--loose-restrict-fk-on-non-standard-key=0',

@@ -7,8 +7,12 @@ export interface DumpedServer {
   readonly version: string | undefined;
 }
 
-/** MariaDB puts 5.5.5 before its version, for old clients. An IP address has more numbers, and a date a longer one. */
-const NUMBER = String.raw`(?:5\.5\.5-)?((?:[3-9]|1\d)\.\d+\.\d{1,3})(?![.\d])(.*)`;
+/** After version 9, MySQL counts by year and month: 26.7. */
+const SERIES = String.raw`(?:[3-9]|1\d)\.\d+|(?:2[6-9]|3\d)\.(?:[1-9]|1[0-2])`;
+/** Some releases of MySQL have a fourth number, such as 8.4.13.1. Only the label tells that from an IP address. */
+const FOURTH = String.raw`(?<=Server.version:?[ \t]*[\d.]+)\.\d+`;
+/** MariaDB puts 5.5.5 before its version, for old clients. A date has a longer number. */
+const NUMBER = String.raw`(?:5\.5\.5-)?((?:${SERIES})\.\d{1,3})(?:${FOURTH})?(?![.\d])(.*)`;
 /** Tools translate the label, so any will do, except those of the tool's own versions. Its colon may be a full-width one in UTF-8. */
 const STATED = new RegExp(
   String.raw`^(?!.*(?:PHP|HeidiSQL|Distrib |dump \d)).*?(?:(?:MySQL|MariaDB)(?: -)? |(?::|\xef\xbc\x9a|Server version)[ \t]*)${NUMBER}`,

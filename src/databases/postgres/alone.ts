@@ -68,9 +68,16 @@ function majorOf({ kind, text }: DumpStart): string | undefined {
   return /^(?:[89]\.\d|\d+(?:(?:beta|rc)\d)?)/.exec(version ?? '')?.[0];
 }
 
-/** The newest release of PostGIS that has an image for the major version. */
-const postgisFor = (major: number): string =>
-  major >= 18 ? '3.6' : major >= 13 ? '3.5' : major === 12 ? '3.4' : major === 11 ? '3.3' : '3.2';
+/** By the first major version of Postgres, a release that has an image. Those of 3.7 lack the address standardizer and the Tiger geocoder. */
+const POSTGIS = [
+  [19, '3.7'],
+  [18, '3.6'],
+  [13, '3.5'],
+  [12, '3.4'],
+  [11, '3.3'],
+] as const;
+
+const postgisFor = (major: number): string => POSTGIS.find(([since]) => major >= since)?.[1] ?? '3.2';
 
 /** @param timescale such as `2.14.2`; undefined if it is unknown */
 type ImageOf = (major: number, timescale: string | undefined) => string;

@@ -41,6 +41,13 @@ test.for<[string, string[]]>([
   ['mysql:8.4 for unknown', ['-- Adminer 4.6.2 MySQL dump', TABLE]],
   ['mysql:5.6', ['# Host: localhost (MySQL 5.6.28)', TABLE]],
   ['mysql:8.0', ['-- MariaDB dump 10.19  Distrib 10.5.12-MariaDB', '-- Server version\t8.0.26', TABLE]],
+  [
+    'mysql:26.7',
+    ['-- MySQL dump 10.13  Distrib 26.7.0', '-- Host: 26.1.0.7', '-- Server version\t26.7.0', TABLE],
+  ],
+  ['mysql:26.10', ['-- MySQL dump 10.13  Distrib 26.10.0.1', '-- Server version\t26.10.0.1', TABLE]],
+  ['mysql:9.7', phpMyAdmin('-- Erstellungszeit: 27.01.27', '-- Server-Version: 9.7.4.1')],
+  ['mysql:26.7', navicat('260700 (26.7.0)')],
   ['mysql:8.0', navicat('80036 (8.0.36)')],
   ['mariadb:10.4', navicat('100411')],
   ['mariadb:11.8 for unknown', navicat('50505')],

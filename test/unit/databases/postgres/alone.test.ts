@@ -21,6 +21,7 @@ test('takes an image that has the extensions', () => {
   expect(imageFor('16.4', '16.4', 'pgcrypto', '"uuid-ossp"')).toBe('postgres:16');
   expect(imageFor('16.4', '16.4', 'vector')).toBe('pgvector/pgvector:pg16');
   expect(imageFor('18.0', '18.0', 'postgis_topology')).toBe('postgis/postgis:18-3.6');
+  expect(imageFor('19.0', '19.0', 'postgis')).toBe('postgis/postgis:19-3.7');
   expect(imageFor('16.4', '16.4', 'vector', 'postgis')).toBe('timescale/timescaledb-ha:pg16');
 });
 
