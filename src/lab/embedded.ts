@@ -119,6 +119,7 @@ export async function openEmbedded(
     log: capsule.log,
     root: await capsule.root(),
     volumes: join(data, 'volumes'),
+    dataRoot: '/var/lib/docker',
     layers: LAYERS_MOUNT,
     template: TEMPLATE,
     ...factsOf({ images }, named),

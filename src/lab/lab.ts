@@ -21,6 +21,11 @@ export interface LabFacts {
   readonly root?: string;
   /** Where its volumes are for programs that need the path of their working directory: nobody can name one below `root`. */
   readonly volumes?: string;
+  /**
+   * The engine's data root, if a bind mount of that path is known to reach it. Docker Desktop under WSL would look it up in the user's
+   * distribution instead. Default: volumes are only mounted by name.
+   */
+  readonly dataRoot?: string | undefined;
   /** A folder of the engine's machine to which the template has links. Nodes mount it at the same path. */
   readonly layers?: string;
   readonly images: readonly ImageFact[];

@@ -86,7 +86,8 @@ async function openEngine(address: string, options: StoppableOptions, space: Spa
   const info = await engine.info();
   requireFit(address, info);
   await sweep(engine, { all: false });
-  await space.watch(dataRootHere(info));
+  const here = dataRootHere(info);
+  await space.watch(here);
   const prepared = await untilStopped(options.signal, () => provideImages(engine, info, options));
   const held = opened.move();
   return {
@@ -94,6 +95,7 @@ async function openEngine(address: string, options: StoppableOptions, space: Spa
     address,
     kind: 'engine',
     description: `Docker ${info.ServerVersion} on ${info.OperatingSystem}; each drill on its own internal network, without a route out`,
+    dataRoot: here.length > 0 ? info.DockerRootDir : undefined,
     ...prepared,
     [Symbol.asyncDispose]: () => held.disposeAsync(),
   };

@@ -1,14 +1,19 @@
 // Nodes as containers of the lab: however one is made, it is the same; and it cleans up behind its own containers.
 import { readFile } from 'node:fs/promises';
+import { Readable } from 'node:stream';
+import { pack } from 'tar-stream';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { clientAt } from '../../src/lab/engine/connect.ts';
+import { clientAt, connect } from '../../src/lab/engine/connect.ts';
 import { outputOf } from '../../src/lab/engine/process.ts';
+import { RUN_LABEL } from '../../src/lab/labels.ts';
 import { NODE_START } from '../../src/lab/prepare.ts';
+import { findLabelled } from '../../src/lab/sweep.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
 import { Node } from '../../src/lab/swarm/node/node.ts';
 import { Site } from '../../src/lab/swarm/site.ts';
+import { siteManager } from '../../src/swarm-backup/engine/site-node.ts';
 import { failureOf } from '../support/method-lab.ts';
 
 const lab = inject('lab');
@@ -63,6 +68,41 @@ test('says why the engine of a node refuses to start', async () => {
     message: expect.stringContaining('unknown flag: --no-such-flag') as string,
     output: expect.stringContaining('unknown flag: --no-such-flag') as string,
   });
+});
+
+test('mounts volumes only by name where a path may not reach them, and removes all of it', async () => {
+  const run = `by-name-test-${process.pid}`;
+  const engine = connect(lab.host);
+  {
+    await using own = new Scope();
+    const { volumes: _, dataRoot: __, ...elsewhere } = lab;
+    const other = await Site.open({ lab: elsewhere, run, drill: 'node', scope: own });
+    const lost = await other.startNode({ name: 'worker-1', role: 'worker', hasDataDisk: true });
+    const limitedDisk = { part: 'swarm', bytes: 2e8 } as const;
+    const empty = await other.createEmptyNode({ name: 'worker-2', role: 'worker', limitedDisk });
+    for (const name of (await findLabelled(engine, `${RUN_LABEL}=${run}`)).containers) {
+      const { Mounts } = await docker.getContainer(name).inspect();
+      expect(Mounts.filter(({ Type, Source }) => Type === 'bind' && Source !== lab.layers)).toEqual([]);
+    }
+    // As network storage survives a node.
+    await lost.exec(['sh', '-c', 'echo kept >/var/lib/docker/note']);
+    const note = `${other.volumeHelper(lost.volume).path}/note`;
+    lost.beforeDiskRemoval(async () => {
+      await other.execInVolumeHelper(lost.volume, ['cp', note, '/tmp']);
+    });
+    await lost.destroy();
+    await other.execInVolumeHelper(empty.volume, ['cp', '/tmp/note', other.volumeHelper(empty.volume).path]);
+    // As a swarm's state is restored and backed up.
+    const { root } = siteManager(other, empty);
+    const tar = pack();
+    tar.entry({ name: 'state', type: 'directory' });
+    tar.entry({ name: 'state/key' }, 'restored');
+    tar.finalize();
+    await root.unpack('state', Readable.from(tar));
+    expect((await root.readFiles('state')).map(({ bytes }) => String(bytes))).toEqual(['restored']);
+    expect(await (await empty.start()).exec(['cat', '/var/lib/docker/note'])).toContain('kept');
+  }
+  expect(Object.values(await findLabelled(engine, `${RUN_LABEL}=${run}`)).flat()).toEqual([]);
 });
 
 test('refuses to write to layers that are shared with other nodes', async () => {

@@ -21,7 +21,7 @@ const MEASURE = `while read -r path; do stat -f -c '%a %S %b %d' "$path" || echo
 /**
  * Measures where an engine, which may be on another machine, has its volumes and the files of its containers. With the containerd image
  * store, these can be two file systems.
- * @param helper a running container that has all volumes of the engine at `/volumes`
+ * @param helper a running container whose `/volumes` is on the file system of the engine's volumes
  */
 export async function openEnginePlaces(
   engine: Engine,

@@ -82,7 +82,7 @@ export class Site {
       lab,
       engine,
       scope,
-      labels: { ...siteLabels(options), [PART_LABEL]: 'volume-helper' },
+      labels: siteLabels(options),
       helper: `${network}-volume-helper`,
       network,
       address: addresses.helper,
@@ -185,12 +185,12 @@ export class Site {
     });
   }
 
-  /** The container that has all volumes of the lab's engine at `/volumes`. */
+  /** A container on the site's network that runs as long as the site exists. */
   get helper(): string {
     return this.#parts.disks.helper;
   }
 
-  /** Returns the helper container, which mounts the disks of all nodes, and the path of this disk in it. */
+  /** Returns a container that mounts the disk of a node, and the disk's path in it. Its `/tmp` is the same for all disks. */
   volumeHelper(volume: string): { readonly container: string; readonly path: string } {
     return this.#parts.disks.helperFor(volume);
   }
@@ -200,10 +200,9 @@ export class Site {
     return this.#parts.disks.localPath(volume);
   }
 
-  /** Runs a program in the helper container and returns its standard output. @throws DrillError `command-failed` */
-  execInVolumeHelper(argv: readonly string[], options: ExecOptions = {}): Promise<string> {
-    const { engine, disks } = this.#parts;
-    return execInContainer(engine, disks.helper, argv, options);
+  /** Runs a program in the `volumeHelper` of a disk, and returns its standard output. @throws DrillError `command-failed` */
+  execInVolumeHelper(volume: string, argv: readonly string[], options: ExecOptions = {}): Promise<string> {
+    return execInContainer(this.#parts.engine, this.volumeHelper(volume).container, argv, options);
   }
 
   /** Connects to a port of a node from the helper container. The connection closes if nothing accepts it. @param limit for connecting */
@@ -238,7 +237,7 @@ export class Site {
   async #createDisk(node: NodeIdentity): Promise<NodeSpec> {
     const part = `${node.name}-${++this.#parts.nodes}`;
     const volume = `${this.network}-${part}`;
-    await this.#parts.disks.create(volume, node, this.labels);
+    const diskHelper = await this.#parts.disks.create(volume, node);
     return {
       name: node.name,
       role: node.role,
@@ -246,6 +245,7 @@ export class Site {
       address: this.addressOf(node),
       network: this.network,
       volume,
+      diskHelper,
       engineVersion: this.engineVersion,
       labels: { ...this.labelsOf(part), [ROLE_LABEL]: node.role },
       script: this.#parts.script,

@@ -32,9 +32,9 @@ const ROTATION_LIMIT = seconds(60);
  */
 export async function takeOverAuthority(swarm: Swarm): Promise<CertificateAuthority> {
   return step('rotate the certificate authority to a known one', async () => {
-    const output = await swarm.site.execInVolumeHelper(CREATE);
+    const { engine, volume } = await swarm.manager();
+    const output = await swarm.site.execInVolumeHelper(volume, CREATE);
     const [key = '', certificate = ''] = output.split(/(?<=-----END PRIVATE KEY-----\n)/);
-    const { engine } = await swarm.manager();
     const { Version, Spec } = await engine.swarm.inspect();
     const CAConfig = { ...Spec.CAConfig, SigningCACert: certificate, SigningCAKey: key };
     await engine.swarm.update(Version, { ...Spec, CAConfig });
@@ -122,7 +122,7 @@ function onDisk(
 ): Promise<string> {
   const { path } = swarm.site.volumeHelper(node.volume);
   const program = ['sh', '-c', script, 'certificates', `${path}/swarm/certificates`, ...argv];
-  return swarm.site.execInVolumeHelper(program, { input });
+  return swarm.site.execInVolumeHelper(node.volume, program, { input });
 }
 
 const LOOK = 'openssl x509 -in "$1/swarm-node.crt" -noout -enddate -dateopt iso_8601';

@@ -80,7 +80,7 @@ const witnessVolume = (swarm: Swarm, node: Node, name: string): Witness => ({
     if (!(await ignoreNotFound(node.engine.volumes.inspect(name)))) return { state: 'gone' };
     const { path } = swarm.site.volumeHelper(node.volume);
     const stat = ['stat', '--format', 'present, inode %i of %w', `${path}/volumes/${name}/_data`];
-    return { state: (await swarm.site.execInVolumeHelper(stat)).trim() };
+    return { state: (await swarm.site.execInVolumeHelper(node.volume, stat)).trim() };
   },
 });
 

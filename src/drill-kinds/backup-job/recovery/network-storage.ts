@@ -29,7 +29,7 @@ export async function keepShares({ swarm, stacks }: Session): Promise<Share[]> {
       const volume = await ignoreNotFound(node.engine.volumes.inspect(name));
       if (!volume) continue;
       const share = { node: node.name, name, labels: volume.Labels ?? {} };
-      node.beforeDiskRemoval(() => copy(site, share, onDisk(site, node, share), saved(share)));
+      node.beforeDiskRemoval(() => copy(site, node, share, onDisk(site, node, share), saved(share)));
       shares.push(share);
     }
   return shares;
@@ -44,19 +44,25 @@ export async function attachShares({ swarm }: Session, node: Node, shares: reado
     await volumes.create({ Name: name, Labels: labels });
     // The user's `recover` may have started tasks on the empty volume. Remove them, and Swarm starts new ones.
     for (const { Id } of await listVolumeUsers({ node, name })) await ignoreNotFound(containers.remove(Id));
-    await copy(site, share, saved(share), onDisk(site, node, share));
+    await copy(site, node, share, saved(share), onDisk(site, node, share));
   }
 }
 
-/** Both are paths in the site's volume helper. */
+/** Both are paths in the node's volume helper. */
 const saved = ({ node, name }: Share): string => `/tmp/shares/${node}/${name}`;
 const onDisk = (site: Site, { volume }: Node, { name }: Share): string =>
   `${site.volumeHelper(volume).path}/volumes/${name}/_data`;
 
 const COPY = 'mkdir -p "$2"; find "$2" -mindepth 1 -delete; cp --archive --no-target-directory "$1" "$2"';
 
-async function copy(site: Site, { node, name }: Share, from: string, to: string): Promise<void> {
-  await site.execInVolumeHelper(['sh', '-euc', COPY, 'sh', from, to]).catch((cause: unknown) => {
+async function copy(
+  site: Site,
+  { volume }: Node,
+  { node, name }: Share,
+  from: string,
+  to: string,
+): Promise<void> {
+  await site.execInVolumeHelper(volume, ['sh', '-euc', COPY, 'sh', from, to]).catch((cause: unknown) => {
     currentSignal().throwIfAborted();
     throw labFailure(`the lab could not keep ${name}, which is network storage, after the loss of ${node}`, {
       code: 'share-not-kept',

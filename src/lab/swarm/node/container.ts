@@ -31,6 +31,8 @@ export interface NodeSpec extends NodeIdentity {
   readonly network: string;
   /** Its disk: the data root of its engine. */
   readonly volume: string;
+  /** A container that exists only to mount that volume, and is removed with it. */
+  readonly diskHelper?: string | undefined;
   /** Default: the lab's own. */
   readonly engineVersion?: EngineVersion | undefined;
   readonly labels: Labels;

@@ -81,6 +81,7 @@ class AnyNode {
     await step(`destroy ${spec.name}`, async () => {
       await outer.containers.remove(id);
       for (const read of onDiskRemoval) await read();
+      if (spec.diskHelper !== undefined) await ignoreNotFound(outer.containers.remove(spec.diskHelper));
       await outer.volumes.remove(spec.volume, { force: true });
     });
     this.#isDestroyed = true;

@@ -61,7 +61,9 @@ async function damage(
   const copies = `/tmp/copies-${randomBytes(4).toString('hex')}`;
   const run = async (...argv: readonly string[]) => {
     const program = ['python3', '-c', SCRIPT, copies, disk, ...argv];
-    return JSON.parse(await swarm.site.execInVolumeHelper(program)) as Readonly<Record<string, string>>;
+    return JSON.parse(await swarm.site.execInVolumeHelper(node.volume, program)) as Readonly<
+      Record<string, string>
+    >;
   };
   const paths = Object.keys(await run('look', ...patterns));
   return causeFailure({
