@@ -4,12 +4,14 @@ import { createReadStream } from 'node:fs';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { Readable } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
 import { pack } from 'tar-stream';
 import type { Engine } from '../engine/engine.ts';
 import { ignoreNotFound } from '../engine/errors.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { isInImage } from '../../support/project.ts';
 import { quoteNames } from '../../support/quote-names.ts';
+import { harmless } from '../../support/redaction/sentence.ts';
 import { pullFailure } from '../named/pull-failure.ts';
 import { howToGet } from './availability.ts';
 import { cached, keyOf } from './cache.mjs';
@@ -133,9 +135,11 @@ export async function ensureImage(
       tried.push(`building the ${recipe.role} image from Debian packages failed (${reasonOf(error)})`);
     }
   } else tried.push(`building the ${recipe.role} image from packages needs root on Debian or Ubuntu`);
+  const ofBuild = failure instanceof DrillError && failure.code === 'image-build' ? failure : undefined;
   throw new DrillError(tried.join(', and '), {
     code: 'no-image',
-    hint: howToGet(pullFailure(failure), [base], [registryReference(recipe)]),
+    output: ofBuild?.output,
+    hint: ofBuild?.hint ?? howToGet(pullFailure(failure), [base], [registryReference(recipe)]),
   });
 }
 
@@ -207,7 +211,28 @@ async function buildOn(engine: Engine, base: string, { debian, ...recipe }: Imag
   for (const [path, text] of Object.entries(debian.files ?? {}))
     context.entry({ name: path, mode: 0o755 }, text);
   context.finalize();
-  await engine.images.build(registryReference({ ...recipe, debian }), Readable.from(context));
+  const reference = registryReference({ ...recipe, debian });
+  let log = '';
+  try {
+    await engine.images.build(reference, Readable.from(context), {
+      onLine: ({ stream = '' }) => (log += stream),
+    });
+  } catch (error) {
+    throw log === '' ? error : buildFailure(error, stripVTControlCharacters(log), reference);
+  }
+}
+
+const SHOWN_LINES = 15;
+
+/** The engine's own error has only an exit code. If apt has failed, its first warning or error is the cause of the others. */
+function buildFailure(error: unknown, log: string, reference: string): DrillError {
+  const [, ofApt] = /^[WE]: (?:Failed to fetch \S+ +)?(.+)/m.exec(log) ?? [];
+  const elsewhere = `Or run the drill once on another machine, and copy the image with \`docker save ${reference}\` and \`docker load\`.`;
+  return new DrillError(ofApt === undefined ? reasonOf(error) : `apt: ${harmless(ofApt)}`, {
+    code: 'image-build',
+    output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n'),
+    hint: `Check that the engine has free disk space, and that its containers can reach Debian's package mirrors. Behind a proxy, set \`proxies\` in ~/.docker/config.json. ${elsewhere}`,
+  });
 }
 
 /** @returns the reference of the image with that role @throws DrillError `no-image` */

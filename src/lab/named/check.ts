@@ -7,6 +7,8 @@ import { platformOf } from '../image/platform.ts';
 import type { NamedImage } from '../lab.ts';
 import { listArchive } from './archive.ts';
 import {
+  askSource,
+  emulatedAfter,
   findInArchive,
   type ImageSource,
   NOT_BUILT,
@@ -17,7 +19,7 @@ import {
 import { describeGone, HOW_TO_GET } from './missing.ts';
 import { parseImageName } from './name.ts';
 import { pullFailure } from './pull-failure.ts';
-import { movedTag, readDigest } from './skopeo.ts';
+import { movedTag, readRunnableDigest } from './skopeo.ts';
 import { hostSource } from './sources.ts';
 import { isOffline } from './offline.ts';
 
@@ -63,8 +65,12 @@ const BUILT_IN_LAB =
   'will be built in the lab, without network access. If the build downloads something, run `docker compose build` on this machine first';
 
 async function askEngine(wanted: Replaceable, source: ImageSource): Promise<Reply> {
-  const { name } = wanted;
-  const refusal = await source.ask?.(name);
+  const { name, refusal } = await askSource(wanted.name, source);
+  if (name.platform !== wanted.name.platform)
+    return {
+      isThere: true,
+      detail: `the registry has no image for ${source.platform}, so the engine will pull the one for ${name.platform}. The drill is inconclusive unless the engine emulates that architecture`,
+    };
   if (refusal === undefined) {
     if (!(await source.findBuilt(name))) return { isThere: true, detail: 'the engine will pull it' };
     const gone = await source.whyGone?.(name);
@@ -89,16 +95,18 @@ async function askRegistry(wanted: Replaceable): Promise<Reply> {
   if (!isOffline() && !(await hasSkopeo()))
     return { isThere: true, detail: 'will be looked up when the drill starts' };
   try {
-    return { isThere: true, detail: `its registry has it, ${(await readDigest(name)).slice(0, 19)}` };
+    return { isThere: true, detail: `its registry has it, ${(await readRunnableDigest(name)).slice(0, 19)}` };
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    const reason = reasonOf((await movedTag(name, error)) ?? error);
     const failure = pullFailure(error);
+    const emulated = emulatedAfter(name, failure, hostSource.platform);
+    if (emulated) return askRegistry({ ...wanted, name: emulated });
+    const reason = reasonOf((await movedTag(name, error)) ?? error);
     return (
       replacedAfter(wanted, failure) ?? {
         isThere: false,
         detail: reason + whyNoStandIn(wanted, failure),
-        fix: HOW_TO_GET,
+        fix: (error.code === 'other-processor' && error.hint) || HOW_TO_GET,
       }
     );
   }

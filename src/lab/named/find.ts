@@ -74,8 +74,9 @@ export async function findImages(
       const built = one.isBuilt ? await source.findBuilt(one.name) : undefined;
       if (built) return void loads.push(built);
       if (!one.mayBePulled) return lacks(one, reasons, NOT_BUILT);
-      const refusal = await source.ask?.(one.name);
-      if (refusal === undefined || standInAfter(one, refusal.failure)) elsewhere.push({ one, reasons });
+      const { name, refusal } = await askSource(one.name, source);
+      if (refusal === undefined || standInAfter(one, refusal.failure))
+        elsewhere.push({ one: { ...one, name }, reasons });
       else
         lacks(one, reasons, {
           reason: refusal.reason + whyNoStandIn(one, refusal.failure),
@@ -106,6 +107,18 @@ export async function findImages(
         ),
     });
   return { loads, missing: missing.sort((a, b) => a.name.localeCompare(b.name)) };
+}
+
+/** Returns the name under which to pull an image, and why that would fail. Downloads nothing. */
+export async function askSource(
+  name: ImageName,
+  source: ImageSource,
+): Promise<{ name: ImageName; refusal: Unavailable | undefined }> {
+  const refusal = await source.ask?.(name);
+  const emulated = refusal && emulatedAfter(name, refusal.failure, source.platform);
+  return emulated && !(await source.ask?.(emulated))
+    ? { name: emulated, refusal: undefined }
+    : { name, refusal };
 }
 
 /** Adds the images of users to those that were prepared. */
@@ -223,6 +236,21 @@ export function findInArchive(
 
 export type Replaceable = Pick<Wanted, 'name' | 'isExact'>;
 
+const USUAL_PLATFORM = 'linux/amd64';
+
+/**
+ * Some images, such as those of PostGIS and MySQL 5.7, exist only for amd64. The pull checks that the machine emulates it.
+ * @param platform of the nodes
+ */
+export const emulatedAfter = (
+  name: ImageName,
+  failure: PullFailure,
+  platform: string,
+): ImageName | undefined =>
+  failure === 'other-processor' && name.platform === undefined && platform !== USUAL_PLATFORM
+    ? { ...name, platform: USUAL_PLATFORM }
+    : undefined;
+
 /** Only where no registry answers does something take an image's place; only root can build that. */
 const candidateAfter = (name: ImageName, failure: PullFailure): StandIn | undefined =>
   failure === 'unreachable' && canBuildImages() ? standInFor(name) : undefined;
@@ -247,6 +275,8 @@ async function pullOrReplace(wanted: Replaceable, source: ImageSource): Promise<
   try {
     return await source.pull(name);
   } catch (error) {
+    const emulated = emulatedAfter(name, pullFailure(error), source.platform);
+    if (emulated) return source.pull(emulated);
     const standIn = standInAfter(wanted, pullFailure(error));
     if (standIn === undefined) throw error;
     const { recipe, software, declares } = standIn;

@@ -4,13 +4,16 @@ import { causesOf, DrillError, wordsOf } from '../../support/errors.ts';
 
 export type PullFailure = 'limited' | 'other-processor' | 'refused' | 'unreachable' | 'other';
 
-/** In this order: a limit is also a refusal. Knows the messages of Docker's engine and of skopeo. */
+/** In this order: a limit is also a refusal. Knows the messages of skopeo, and of Docker's engine with either image store. */
 const MESSAGES: readonly (readonly [PullFailure, RegExp])[] = [
   ['limited', /toomanyrequests|too many requests|rate limit/i],
-  ['other-processor', /no image found in manifest list|no image found in image index|no matching manifest/i],
+  [
+    'other-processor',
+    /no image found in manifest list|no image found in image index|no matching manifest|no match for platform/i,
+  ],
   [
     'refused',
-    /unauthorized|denied|authentication required|no basic auth credentials|manifest unknown|name unknown|manifest for .* not found/i,
+    /unauthorized|denied|authentication required|no basic auth credentials|manifest unknown|name unknown|manifest for .* not found|failed to resolve reference "[^"]+": \S+: not found/i,
   ],
   // Clients first request `/v2/`; whatever does not answer that is no registry.
   [

@@ -50,8 +50,7 @@ export async function pullImage(
   };
   try {
     // Also with a digest in the name: what the registry no longer has, no new machine gets.
-    const { digest, platform } = await inspect(name);
-    await requireEmulationHere(platform);
+    const digest = await readRunnableDigest(name);
     return await pull(name.digest ?? digest);
   } catch (error) {
     const latest =
@@ -87,6 +86,13 @@ async function lastPulled(key: string): Promise<string | undefined> {
 
 /** Asks the registry for the current digest of the tag, or whether it still has the digest in the name. */
 export const readDigest = async (name: ImageName): Promise<string> => (await inspect(name)).digest;
+
+/** The same for an image that is to run on this machine. @throws DrillError `other-processor` */
+export async function readRunnableDigest(name: ImageName): Promise<string> {
+  const { digest, platform } = await inspect(name);
+  await requireEmulationHere(platform);
+  return digest;
+}
 
 /** @returns also the platform of the image, e.g. `linux/amd64`: of several, that of this machine */
 async function inspect(name: ImageName) {

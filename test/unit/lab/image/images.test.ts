@@ -5,12 +5,13 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { connect } from '../../../../src/lab/engine/connect.ts';
 import { ensureImage } from '../../../../src/lab/image/images.ts';
+import { describeError } from '../../../../src/support/errors.ts';
 import { HttpServer, type Reply } from '../../../support/http-server.ts';
 
 const debian = { packages: ['restic'] };
 
-/** An engine with some images. A pull or build adds one, or is answered with `failure`. */
-const engineWith = (images: readonly string[], failure?: object) => {
+/** An engine with some images. A pull or build adds one, or is answered with the lines of `failure`. */
+const engineWith = (images: readonly string[], ...failure: object[]) => {
   const there = new Set(images);
   return HttpServer.start(({ method, path }): Reply => {
     const { pathname, searchParams } = new URL(path, 'http://engine');
@@ -20,7 +21,8 @@ const engineWith = (images: readonly string[], failure?: object) => {
       return there.has(inspected)
         ? { status: 200, body: { Id: `id of ${inspected}`, RepoDigests: [] } }
         : { status: 404, body: { message: `No such image: ${inspected}` } };
-    if (method === 'POST' && failure) return { status: 200, body: `${JSON.stringify(failure)}\n` };
+    if (method === 'POST' && failure.length > 0)
+      return { status: 200, body: failure.map((line) => `${JSON.stringify(line)}\n`).join('') };
     there.add(searchParams.get('t') ?? `${searchParams.get('fromImage')}:${searchParams.get('tag')}`);
     return { status: 200, body: '{"status":"done"}\n' };
   });
@@ -68,6 +70,25 @@ test.for([
     hint: expect.stringMatching(/^Log in with `docker login`/) as string,
   });
   expect(posts(engine)).toEqual(['/images/create']);
+});
+
+test("reports a build that failed in apt's words, without advice about the registry", async () => {
+  vi.spyOn(process, 'getuid').mockReturnValue(1000);
+  await using engine = await engineWith(
+    ['debian:trixie-slim'],
+    {
+      stream:
+        "\x1b[91mW: Failed to fetch http://deb.debian.org/debian/dists/trixie/InRelease  Temporary failure resolving 'deb.debian.org'\n\x1b[0m",
+    },
+    { stream: '\x1b[91mE: Unable to locate package restic\n\x1b[0m' },
+    { errorDetail: { message: "The command '/bin/sh -c apt-get update' returned a non-zero code: 100" } },
+  );
+  const shown = describeError(
+    await ensureImage(connect(engine.url), TOOLS, 'registry').catch((error: unknown) => error),
+  );
+  expect(shown).toMatch(/^building .* failed \(apt: Temporary failure resolving/);
+  expect(shown).toMatch(/Unable to locate package restic\nwhat to do: .*package mirrors/);
+  expect(shown).not.toContain('registry');
 });
 
 test('builds behind the proxy that the Docker CLI is configured for', async () => {
