@@ -30,6 +30,8 @@ export interface Database {
   readonly data: RegExp;
   /** Whether that folder alone tells the database. */
   readonly isToldByData?: true;
+  /** Returns the mount path that the service's image no longer accepts, if it has one. */
+  readonly findMovedMount?: (service: Described) => MovedMount | undefined;
   /** What is in the name or the command of a service that dumps it. */
   readonly dumpedBy?: RegExp;
   /** The tools that back it up while it runs, if a copy of its files does not. A `DataStore` has `writtenBy` instead. */
@@ -61,6 +63,12 @@ export interface Database {
   readonly save?: (server: ServiceRef, login: Variables) => Promise<number | undefined>;
   /** Returns the variables with which its tools sign in. */
   login?(container: RunningContainer, service: Described): Promise<Variables>;
+}
+
+/** Where earlier images have their data mounted, and where later ones expect it. */
+export interface MovedMount {
+  readonly from: string;
+  readonly to: string;
 }
 
 /** The digest of each value, by the digest of its key. */

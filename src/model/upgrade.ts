@@ -7,6 +7,10 @@ export const ReplacedImage = z.object({
   from: z.string().describe('the image in the compose file'),
   to: z.string(),
   at: z.string().optional().describe('the file and line that name the image'),
+  mount: z
+    .object({ from: z.string(), to: z.string(), at: z.string().optional() })
+    .optional()
+    .describe('set if the new image needs its data at another path: both paths, and the line of the mount'),
 });
 export type ReplacedImage = Fact<typeof ReplacedImage>;
 

@@ -28,6 +28,7 @@ exit 1; fi`;
 
 const POSTGRES_18 = {
   ...IMAGES.postgres,
+  names: [...IMAGES.postgres.names, 'shop-db:2'],
   env: {
     ...IMAGES.postgres.env,
     ENTRYPOINT: IMAGES.postgres.env?.['ENTRYPOINT']?.replace('\n', () => `\n${REFUSAL}\n`) ?? '',
@@ -89,6 +90,7 @@ beforeAll(async () => {
   await project.write('old.yml', compose('/var/lib/postgresql/data'));
   await project.write('new.yml', compose('/var/lib/postgresql'));
   await project.write('drills/old.drill.yml', drill('compose', 'old.yml'));
+  await project.write('drills/old-stack.drill.yml', drill('stack', 'old.yml'));
   await project.write('drills/new.drill.yml', drill('stack', 'new.yml', ASKS_WEB));
   await project.write('evidence.yml', `notify:\n  - { kind: ping, url-env: PING_URL }\n`);
   vi.stubEnv('PING_URL', `http://127.0.0.1:${(monitor.address() as AddressInfo).port}/ping`);
@@ -126,8 +128,19 @@ test('Postgres 18 and a migration are green, with the tables before and after', 
   );
 });
 
-test('Postgres 18 with the mount path of 17 is not green, and the line is named', async () => {
-  const { report, output, exitCode } = await rehearse('old', 'db=postgres:18');
+test.for(['old', 'old-stack'])(
+  'Postgres 18 gets its own mount path in %s, and the line to change is named',
+  async (name) => {
+    const { output, exitCode } = await rehearse(name, 'db=postgres:18');
+    expect(exitCode, output).toBe(0);
+    expect(output.replaceAll(/\s+/g, ' ')).toContain(
+      'from /var/lib/postgresql/data to /var/lib/postgresql (old.yml, line 6)',
+    );
+  },
+);
+
+test('an unknown image that refuses the mount path of 17 is not green, and the line is named', async () => {
+  const { report, output, exitCode } = await rehearse('old', 'db=shop-db:2');
   expect(exitCode, output).toBe(2);
   expect(report.reason).toContain('since version 18');
   expect(report.failure?.hint).toContain('/var/lib/postgresql/data (old.yml, line 6)');

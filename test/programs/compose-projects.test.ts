@@ -8,6 +8,7 @@ import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { basesOf } from '../../src/project/compose/project/dockerfile.ts';
 import { readComposeProject } from '../../src/project/compose/project/read-project.ts';
 import { adaptProject } from '../../src/pipeline/deploy/project/adapt-project.ts';
+import { listReplaced, withOtherImages } from '../../src/project/drill-file/other-images.ts';
 import { initDrill, type InitOptions } from '../../src/operations/init/init.ts';
 
 let home: string;
@@ -225,6 +226,20 @@ test.for([
   });
   expect(JSON.stringify(config).includes('"privileged":true')).toBe(isPrivileged);
   expect(JSON.stringify(config)).not.toContain('sda');
+});
+
+test('a rehearsal with Postgres 18 mounts the data where that image expects it', async () => {
+  await write({
+    [FILE]: "services: { db: { image: 'postgres:17', volumes: ['./db:/var/lib/postgresql/data'] } }",
+  });
+  const projects = withOtherImages([await readComposeProject(join(home, FILE), {})], { db: 'postgres:18' });
+  expect(listReplaced(projects)[0]?.mount?.at).toMatch(/compose.yml, line 1$/);
+  const options = { node: { processors: 2, subnets: [] }, leftOut: new Set<string>() };
+  expect(projects.map((one) => adaptProject(one, options).config)).toMatchObject([
+    {
+      services: { db: { image: 'postgres:18', volumes: [{ type: 'bind', target: '/var/lib/postgresql' }] } },
+    },
+  ]);
 });
 
 test('the lab gets labels, and not the name of their file, which Compose 5.5 keeps', async () => {

@@ -4,6 +4,7 @@ import { databaseField, dumpsField, textField } from '../dumps.ts';
 import { POSTGRES_ALONE } from './alone.ts';
 import { POSTGRES_ARCHIVING } from './archiving.ts';
 import { versionIn } from './load/archive.ts';
+import { findMovedMount } from './moved-mount.ts';
 import { POSTGRES_BACKUPS } from './physical/backups.ts';
 import { POSTGRES_SERVER } from './sql-server.ts';
 
@@ -26,6 +27,7 @@ export const POSTGRES = {
   },
   data: /^(?:\/var\/lib\/postgresql|\/bitnami\/postgresql)(?:\/|$)/,
   isToldByData: true,
+  findMovedMount,
   backupTools: '`pg_dump` or `pg_basebackup`',
   dumpedBy: /pg_|postgres|pgsql/,
   dumps: {

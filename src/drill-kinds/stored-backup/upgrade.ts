@@ -13,7 +13,7 @@ import { databaseFileOf } from '../../pipeline/verify/application/stored.ts';
 import type { RestoredStacks } from '../../pipeline/verify/checks/restored.ts';
 import { filesInVolume } from '../../pipeline/verify/production/database-files.ts';
 import { nameOf } from '../../project/compose/names.ts';
-import { findLine } from '../../project/drill-file/other-images.ts';
+import { findLine, movedMountOf } from '../../project/drill-file/other-images.ts';
 import type { FoundBackup } from '../../restorer/found-backup.ts';
 import { restoreBackup } from '../../restorer/restore-backup.ts';
 import type { Restorer } from '../../restorer/restorer.ts';
@@ -44,12 +44,12 @@ export async function restoreForUpgrade(
   return { ...restored, ...before };
 }
 
-/** A new image may expect its data at another path. If its crash log mentions a mount, the hint names that line. */
+/** An unknown image may expect its data at another path. If its crash log mentions a mount, the hint names that line. */
 function pointToMount(error: unknown, { stacks }: ReadDrill): unknown {
   if (!(error instanceof DrillError) || error.code !== 'service-crashes') return error;
   const { message, code, blame, output = '' } = error;
   for (const stack of stacks)
-    for (const service of stack.services.filter(({ replaces }) => replaces !== undefined)) {
+    for (const service of stack.services.filter((one) => one.replaces !== undefined && !movedMountOf(one))) {
       const mount = service.mounts.find(({ target }) => output.includes(target.replace(/\/$/, '')));
       const line = mount && findLine(stack, service, mount.target);
       if (!mount || line === undefined || !message.includes(`"${service.name}"`)) continue;

@@ -4,6 +4,7 @@ import type { ServiceSpec, TaskSpec } from '../../lab/engine/api.ts';
 import type { ObjectFacts, ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { isPerTask } from '../../project/mounts/data.ts';
 import { textOf } from '../../project/compose/raw.ts';
+import { movedMountOf, rehearsedTarget } from '../../project/drill-file/other-images.ts';
 import { mountsDevice } from './devices.ts';
 import {
   manual,
@@ -221,6 +222,20 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
           },
         })),
       })),
+    // The report of the rehearsal names it.
+    movedMountOf(service) !== undefined && {
+      edit: inTask(({ ContainerSpec, ...task }) => ({
+        ...task,
+        ContainerSpec: {
+          ...ContainerSpec,
+          Mounts:
+            ContainerSpec?.Mounts?.map((one) => ({
+              ...one,
+              Target: rehearsedTarget(service, one.Target ?? ''),
+            })) ?? [],
+        },
+      })),
+    },
     // The storage reports its servers once, not for each service.
     changesContainers(reach) && { edit: inTask((task) => taskWithReach(task, reach)) },
   ];

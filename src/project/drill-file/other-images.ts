@@ -1,12 +1,14 @@
 // Stacks with the images that `--image service=image` asks for.
-import { relative } from 'node:path';
+import { posix, relative } from 'node:path';
+import type { MovedMount } from '../../databases/database.ts';
+import { databaseOf } from '../../databases/recognise.ts';
 import { parseImageName } from '../../lab/named/name.ts';
 import type { ReplacedImage } from '../../model/upgrade.ts';
 import type { OtherImages } from './overrides.ts';
 import { readTextSync } from '../../support/read-text.ts';
 import { knowNames } from '../../support/redaction/names.ts';
 import { findService } from '../mounts/lookup.ts';
-import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
+import { hereOf, type MountFacts, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
 import { nameOf } from '../compose/names.ts';
 
 /** @throws DrillError `usage` for a service that no stack has, and for an invalid name of an image */
@@ -27,10 +29,35 @@ export function withOtherImages(stacks: readonly StackFacts[], others: OtherImag
         ...service,
         image,
         replaces: service.image,
+        mounts: mountsFor({ ...service, image }),
         ...(inProject && { inProject: { ...inProject, built: undefined } }),
       };
     }),
   }));
+}
+
+type RehearsedMount = MountFacts & { readonly moved?: MovedMount };
+
+/** Moves the data mount to where the new image expects it. */
+function mountsFor(service: ServiceFacts): readonly RehearsedMount[] {
+  const moved = databaseOf(service)?.findMovedMount?.(service);
+  const { mounts } = service;
+  if (!moved || mounts.some(({ target }) => isAt(target, moved.to))) return mounts;
+  return mounts.map((one) => (isAt(one.target, moved.from) ? { ...one, target: moved.to, moved } : one));
+}
+
+const isAt = (target: string, path: string): boolean => posix.resolve('/', target) === path;
+
+export const movedMountOf = ({
+  mounts,
+}: {
+  readonly mounts: readonly RehearsedMount[];
+}): MovedMount | undefined => mounts.find(({ moved }) => moved)?.moved;
+
+/** Returns where the drill mounts what the compose files mount at this path. */
+export function rehearsedTarget(service: ServiceFacts, target: string): string {
+  const moved = movedMountOf(service);
+  return moved && isAt(target, moved.from) ? moved.to : target;
 }
 
 /** Whether the drill is an upgrade rehearsal: `--image` has replaced the image of a service. */
@@ -43,7 +70,15 @@ export const listReplaced = (stacks: readonly StackFacts[]): ReplacedImage[] =>
       const { replaces: from, image: to } = service;
       if (from === undefined) return [];
       const at = findLine(stack, service, 'image:');
-      return { service: nameOf(service, stacks), from, to, ...(at !== undefined && { at }) };
+      const moved = movedMountOf(service);
+      const line = moved && findLine(stack, service, moved.from);
+      return {
+        service: nameOf(service, stacks),
+        from,
+        to,
+        ...(at !== undefined && { at }),
+        ...(moved && { mount: { ...moved, ...(line !== undefined && { at: line }) } }),
+      };
     }),
   );
 

@@ -1,6 +1,7 @@
 // What a drill changes in a project: only what the lab doesn't have, or must not touch. Each difference from the user's machine is reported.
 import { describeIgnored, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { type Fields, fieldsOf, listOf, textOf } from '../../../project/compose/raw.ts';
+import { rehearsedTarget } from '../../../project/drill-file/other-images.ts';
 import type { AddedVolumes } from '../../../project/drill-file/targets.ts';
 import { needsOfReplaced, replacedVolume } from '../adapt.ts';
 import { manual, type Need, type ReportChange, requiredBy, type Requirement } from '../requirement.ts';
@@ -102,12 +103,12 @@ const withDrillValues = (objects: unknown): Fields =>
   );
 
 /** @param added by name, the path of each volume that the drill gives the service */
-function asDeployed(
-  fields: Fields,
-  { image, fullName }: ServiceFacts,
-  added: ReadonlyMap<string, string>,
-): Fields {
+function asDeployed(fields: Fields, service: ServiceFacts, added: ReadonlyMap<string, string>): Fields {
+  const { image, fullName } = service;
   const paths = [...added.values()];
+  const mounts = listOf(fields.volumes)
+    .map(fieldsOf)
+    .map((one) => ({ ...one, target: rehearsedTarget(service, textOf(one.target)) }));
   return {
     ...fields,
     // `docker save` loses digests; the right image was found before.
@@ -115,9 +116,7 @@ function asDeployed(
     // Checks and expectations find its containers as those of a stack.
     labels: { ...fieldsOf(fields.labels), [SERVICE_LABEL]: fullName },
     volumes: [
-      ...listOf(fields.volumes).filter(
-        (one) => !paths.includes(textOf(fieldsOf(one).target).replace(/(?<=.)\/$/, '')),
-      ),
+      ...mounts.filter(({ target }) => !paths.includes(target.replace(/(?<=.)\/$/, ''))),
       ...[...added].map(([source, target]) => ({ type: 'volume', source, target })),
     ],
     // Its profile is on, and the lab has its image, or builds it.

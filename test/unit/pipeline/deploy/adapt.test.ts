@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ServiceSpec } from '../../../../src/lab/engine/api.ts';
 import { withOneVolume } from '../../../../src/project/mounts/data.ts';
+import { withOtherImages } from '../../../../src/project/drill-file/other-images.ts';
 import { adaptStack, type AdaptOptions } from '../../../../src/pipeline/deploy/adapt.ts';
 import { planNodes } from '../../../../src/pipeline/deploy/nodes.ts';
 import { readFiles } from '../../project/compose/files.ts';
@@ -141,4 +142,43 @@ volumes: { files: { driver: csi }, slots: { name: "slots-{{.Task.Slot}}" } }`;
     'files: a local volume instead of one of the driver csi',
     'slots: a local volume instead of one for each task',
   ]);
+});
+
+test.for([
+  ['postgres:18', true, ''],
+  ['postgres:19beta1-alpine', true, ''],
+  ['postgres', true, ''],
+  ['postgis/postgis:18-3.6', true, ''],
+  ['timescale/timescaledb:2.23.0-pg18', true, ''],
+  ['postgres:17.6', false, ''],
+  ['pgvector/pgvector:0.8.1-pg17', false, ''],
+  ['shop/postgres:2027.1', false, ''],
+  ['shop/postgres', false, ''],
+  ['postgres:18', false, 'PGDATA: /var/lib/postgresql/data/pgdata'],
+] as const)('a rehearsal with %s moves the data mount: %s (%#)', async ([image, isMoved, variables]) => {
+  const [from, to] = ['/var/lib/postgresql/data', '/var/lib/postgresql'];
+  const text = `services:\n  db:\n    image: postgres:16\n    environment: { ${variables} }\n    volumes: ['db:${from}/']\nvolumes: { db: {} }`;
+  const stacks = withOtherImages([await readFiles({ 'shop.yml': text })], { db: image });
+  const deployed = {
+    Name: 'shop_db',
+    TaskTemplate: {
+      ContainerSpec: {
+        Mounts: [
+          { Type: 'volume', Target: `${from}/` },
+          { Type: 'volume', Target: '/dumps' },
+        ],
+      },
+    },
+  } as ServiceSpec;
+  const [edit] = stacks.flatMap((stack) => [
+    ...adaptStack(stack, { ...KERNEL, dropped: new Map(), leftOut: new Set() }).edits.values(),
+  ]);
+  expect(edit?.(deployed).TaskTemplate.ContainerSpec?.Mounts).toEqual(
+    isMoved
+      ? [
+          { Type: 'volume', Target: to },
+          { Type: 'volume', Target: '/dumps' },
+        ]
+      : undefined,
+  );
 });

@@ -13,7 +13,10 @@ export function buildUpgrade({ stored }: Report) {
   if (!stored?.upgrade) return null;
   const { images, migration } = stored.upgrade;
   return {
-    images: images.map(({ service, from, to }) => `${service}: ${to} instead of ${from}`),
+    images: images.map(
+      ({ service, from, to, mount }) =>
+        `${service}: ${to} instead of ${from}${mount ? `, with its data mounted at ${mount.to} instead of ${mount.from}${inLine(mount)}` : ''}`,
+    ),
     time: describeTime(migration),
     databases: (migration?.databases ?? []).map(describeDatabase),
   };
@@ -59,8 +62,17 @@ function describeDatabase({ name, tables, uncounted }: Database) {
 
 const formatRows = (rows: number | null): string => (rows === null ? 'no table' : formatInteger(rows));
 
+const inLine = ({ at }: { readonly at?: string | undefined }): string => (at === undefined ? '' : ` (${at})`);
+
 const describeLines = ({ images }: Upgrade): string =>
-  images.map(({ service, at }) => `${service}${at === undefined ? '' : ` (${at})`}`).join(', ');
+  images.map((one) => one.service + inLine(one)).join(', ');
+
+const describeMounts = ({ images }: Upgrade): string[] =>
+  images.flatMap(({ service, mount }) =>
+    mount
+      ? ` Also change the mount path of ${service} from ${mount.from} to ${mount.to}${inLine(mount)}, and load the dump into an empty volume: the new server can't read the old files.`
+      : [],
+  );
 
 /** Returns undefined for any other drill, and while a service fails, or was not queried, without changing the verdict. */
 export function adviseOnGreenUpgrade({ stored, checks }: Report): string | undefined {
@@ -69,7 +81,7 @@ export function adviseOnGreenUpgrade({ stored, checks }: Report): string | undef
     (check) => (isAfterMigration(check) || isOfKind(check, 'services-asked')) && isUnresolved(check),
   )
     ? undefined
-    : `With the new images, the backup was restored and no check has failed. To upgrade, change the image of ${describeLines(stored.upgrade)}.`;
+    : `With the new images, the backup was restored and no check has failed. To upgrade, change the image of ${describeLines(stored.upgrade)}.${describeMounts(stored.upgrade).join('')}`;
 }
 
 /** Returns undefined for any other drill, and for a check of the data before the migration. */
