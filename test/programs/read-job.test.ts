@@ -82,6 +82,14 @@ test.for([
   await expect(read({ seed: [step] })).rejects.toThrow(message);
 });
 
+test.for([
+  ['#!/bin/sh\r\ntar -cf a.tar .\r\n', 'Windows line endings'],
+  ['\uFEFF#!/bin/sh\ntar -cf a.tar .\n', 'a byte order mark'],
+] as const)('refuses the script %j', async ([script, cause]) => {
+  await write({ 'backup.sh': script });
+  await expect(read({ backup: { run: '../backup.sh' } })).rejects.toThrow(cause);
+});
+
 test('does not take an application with a backup variable for a sidecar', async () => {
   expect((await read({})).read.stacks[0]?.services).toMatchObject([{ name: 'web', backsUp: undefined }]);
 });

@@ -7,6 +7,8 @@ import type { Scope } from '../../support/scope.ts';
 import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
+import { provideSleep } from '../../pipeline/backup/job/loop.ts';
+import type { Ping } from '../../pipeline/backup/job/pings.ts';
 import { putFoldersOnDisk } from '../../pipeline/deploy/folders-on-disk.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
 import { addedVolumes } from '../../project/drill-file/targets.ts';
@@ -20,6 +22,8 @@ export interface Seeded extends Omit<SeededApp, 'started' | 'deployedAt'> {
   readonly session: Session;
   readonly storage: OpenStorage;
   readonly calendar: Calendar;
+  /** What the job has sent to its monitors on each night so far. */
+  readonly pings: (readonly Ping[])[];
   /** A private directory of this machine, for the copy of the backup. */
   readonly directory: string;
   /** Whether a service or a port has started on empty volumes. */
@@ -49,11 +53,11 @@ export async function deploySeeded(
   await putFoldersOnDisk(plain);
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });
-  const session = { ...plain, reach: storage.reach };
+  const session = { ...plain, reach: await provideSleep(swarm, storage.reach, drill.job.loops) };
   const { started, ...app } = await (shared
     ? seedOnce({ drill, session, storage, shared })
     : startAndSeed(drill, session));
   const canStart = (key: string): Before => (started.includes(key) ? 'works' : 'fails');
   const calendar = new Calendar(drill, session, storage);
-  return { ...app, session, storage, calendar, directory: folder.path, canStart };
+  return { ...app, session, storage, calendar, directory: folder.path, canStart, pings: [] };
 }

@@ -27,6 +27,7 @@ import { deploySeeded, type Seeded } from './deploy-seeded.ts';
 import { blameExitCode } from './nights/failing-night.ts';
 import { excuseIncrement, explainSecondNight, runFirstNight } from './nights/first-night.ts';
 import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
+import { endFirstRounds } from './run-once.ts';
 import { explainFailedRecovery, finishRecovery } from './recovery/finish.ts';
 import { type OwnFailure, type PlannedFailure, selectFailures } from './select-failures.ts';
 import { strike, type AfterDisaster } from './strike.ts';
@@ -126,6 +127,7 @@ function planOf(
     write: ({ session, data }, id) => writeMarker(session, data, id),
     async runFirstNight(seeded) {
       ({ directory } = seeded);
+      await endFirstRounds(drill, seeded);
       if (hasFirstNight) await runFirstNight(drill, seeded);
     },
     runJob: (seeded, marker) =>

@@ -1,5 +1,6 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
 import { join } from 'node:path';
+import { blameLoop } from '../../pipeline/backup/job/lab-limits.ts';
 import { blameUnserved } from '../../pipeline/backup/storage/s3-calls.ts';
 import { homeOf, type Session } from '../../pipeline/deploy/session.ts';
 import { type ReadDrill, withSources } from '../../pipeline/plan/read-drill.ts';
@@ -68,7 +69,7 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   const { notes, during } = await runBusyJob(drill, seeded, before);
   // A script without `set -e` exits with code 0 after a refused upload.
   const orUnserved = (error: unknown): never => {
-    throw blameUnserved(error, notes);
+    throw blameLoop(blameUnserved(error, notes), drill.job.loops);
   };
   const [after] = await Promise.all([
     record('after'),

@@ -14,7 +14,7 @@ import {
   requiredBy,
   type Requirement,
 } from './requirement.ts';
-import { changesContainers, type Reach, taskWithReach } from './reach.ts';
+import { type Reach, reachOf, taskWithReach } from './reach.ts';
 
 export interface AdaptOptions {
   /** Virtual IPs and the routing mesh work only with IPVS. */
@@ -154,6 +154,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
   const throughHost = !hasIpvs && answers && ports.some((port) => port.mode === 'ingress');
   const isFixed = ports.some(({ published }) => published !== undefined);
   const production = dropped.get(fullName) ?? [];
+  const own = reachOf(fullName, reach);
   const changes: readonly (Change | false)[] = [
     !hasIpvs &&
       answers &&
@@ -237,7 +238,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
       })),
     },
     // The storage reports its servers once, not for each service.
-    changesContainers(reach) && { edit: inTask((task) => taskWithReach(task, reach)) },
+    own !== undefined && { edit: inTask((task) => taskWithReach(task, own)) },
   ];
   return changes.filter((change) => change !== false);
 }

@@ -14,12 +14,17 @@ export interface Reach {
   readonly texts?: Readonly<Record<string, string>>;
   /** The lab's own certificate authority, if a server has TLS. */
   readonly certificate?: string;
+  /** As `files`, for single services, by their full names. */
+  readonly filesOf?: Readonly<Record<string, Reach['files']>>;
 }
 
 export const NO_SERVERS: Reach = { hosts: {}, files: {}, env: {} };
 
-export const changesContainers = (reach: Reach | undefined): reach is Reach =>
-  Object.keys({ ...reach?.hosts, ...reach?.files, ...reach?.env }).length > 0;
+/** Returns what one service gets; undefined if that is nothing. @param service its full name */
+export function reachOf(service: string, reach: Reach | undefined): Reach | undefined {
+  const own = reach && { ...reach, files: { ...reach.files, ...reach.filesOf?.[service] } };
+  return Object.keys({ ...own?.hosts, ...own?.files, ...own?.env }).length > 0 ? own : undefined;
+}
 
 /** A service keeps its own mounts and variables. Its `extra_hosts` for a server are replaced: they point to production. */
 export function taskWithReach(task: TaskSpec, reach: Reach): TaskSpec {

@@ -8,7 +8,7 @@ import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
 import { command, Duration, Packages, Placed, text, texts, typed, ValueOrLiteral } from './field-types.ts';
 import { Disasters } from './failure-fields.ts';
-import { BackupJob, OwnTests, SeedStep } from './job-fields.ts';
+import { BackupJob, OwnTests, Pings, SeedStep } from './job-fields.ts';
 import { Headers } from './headers.ts';
 import { composeFilesOf, isInBackup } from './in-backup.ts';
 import { describeOptionsError, WITH_DETAILS } from '../../support/schema-issues.ts';
@@ -291,6 +291,9 @@ const Fields = z.strictObject({
     .describe(
       'with `backup`: what copies the backup off the machine, if the job writes to a local volume or into the project',
     ),
+  pings: Pings.optional().describe(
+    'with `backup`: hosts to which the job reports. The lab answers their HTTP and HTTPS requests with 200',
+  ),
   from: Source.optional().describe(
     'where the backups are; with `backup`, where the job writes inside the lab',
   ),
@@ -364,6 +367,7 @@ export const BackupDrill = Fields.superRefine(
       disaster,
       restore,
       nights,
+      pings,
       'copied-away': copiedAway,
     },
     context,
@@ -392,7 +396,7 @@ export const BackupDrill = Fields.superRefine(
     for (const [field, value] of Object.entries({ loses, rewrites }))
       if (value !== undefined && backup === undefined)
         refuse(field, 'expected a job in `backup`: a stored backup is not compared with fixtures');
-    for (const [field, value] of Object.entries({ nights, 'copied-away': copiedAway }))
+    for (const [field, value] of Object.entries({ nights, pings, 'copied-away': copiedAway }))
       if (value !== undefined && backup === undefined) refuse(field, 'expected a job in `backup`');
     if (backup !== undefined && stack === undefined && compose === undefined)
       refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');

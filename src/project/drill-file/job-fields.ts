@@ -42,7 +42,12 @@ const JobStep = z.union([
     command: command
       .optional()
       .describe(
-        'a line for the shell of the service, or a list of arguments. Default: the command of a one-shot service',
+        'a line for the shell of the service, or a list of arguments. Default: that of the cron entry, or of a service that runs once or loops',
+      ),
+    cron: text
+      .optional()
+      .describe(
+        "a part of the command of an entry in the service's crontab, which then runs as cron would start it",
       ),
     ...stepOptions,
   }),
@@ -59,6 +64,16 @@ export type JobStep = z.infer<typeof JobStep>;
 
 /** Several steps run one after the other, such as a dump sidecar and an upload sidecar. */
 export const BackupJob = z.union([...JobStep.options, z.array(JobStep).min(1)]);
+
+/** The lab can't redirect a loopback address. */
+export const Pings = z.array(
+  z
+    .string()
+    .regex(
+      /^(?!localhost\b|127\.)[\w.-]+(?::\d{1,5})?$/,
+      'expected a host such as hc-ping.com or kuma.example:3001, without https:// and a path, and not localhost',
+    ),
+);
 
 /** Returns the services in which a job runs, as the drill file names them. */
 export const jobServicesOf = (job: z.input<typeof BackupJob> | undefined): string[] =>

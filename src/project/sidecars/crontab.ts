@@ -9,6 +9,9 @@ export const CRON_PATHS = [
   ...['hourly', 'daily', 'weekly', 'monthly'].map((period) => `/etc/cron.${period}`),
 ];
 
+/** The directories among them whose files are scripts. */
+export const PERIODIC = /^\/etc\/(?:periodic\/\w+|cron\.\w+ly)$/;
+
 export const isCronPath = (path: string): boolean => CRON_PATHS.some((one) => isWithin(path, one));
 
 /** A variable may stand for any number of fields. */
@@ -22,7 +25,7 @@ export const hasSchedule = (text: string): boolean => text.split('\n').some((lin
  * @param path where it is installed: in a system crontab, a user comes before each command
  */
 export function toScript(crontab: string, path = ''): string {
-  const user = /^\/etc\/(?:crontab$|cron\.d\/)/.test(path) ? /^[a-z_][\w-]*\s+(?=\S)/ : /^root\s+/;
+  const user = userIn(path);
   return crontab
     .split('\n')
     .map((line) => {
@@ -33,3 +36,13 @@ export function toScript(crontab: string, path = ''): string {
     })
     .join('\n');
 }
+
+const userIn = (path: string): RegExp =>
+  /^\/etc\/(?:crontab$|cron\.d\/)/.test(path) ? /^[a-z_][\w-]*\s+(?=\S)/ : /^root\s+/;
+
+/** Returns the commands of its entries. @param path as for `toScript` */
+export const listCommands = (crontab: string, path = ''): string[] =>
+  crontab
+    .split('\n')
+    .filter((line) => SCHEDULE.test(line))
+    .map((line) => line.replace(SCHEDULE, '').replace(userIn(path), '').trim());

@@ -59,7 +59,11 @@ const isNeededByOthers = ({ ports, labels, mode, inProject }: ServiceFacts): boo
 /** `docker compose config` prints each `$` twice. */
 const unescape = (value: unknown): string => textOf(value).replaceAll('$$', '$');
 
-function containerOf(service: ServiceFacts, stack: StackFacts, readHost: ReadHost): Container {
+export function containerOf(
+  service: ServiceFacts,
+  stack: StackFacts,
+  readHost: ReadHost = readLocal,
+): Container {
   const from = service.inProject?.built?.from;
   const image = from && readBuiltImage(from);
   const fields = fieldsOf(fieldsOf(stack.project?.config.services)[service.name]);

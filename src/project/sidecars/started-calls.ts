@@ -7,7 +7,15 @@ import { enclosing } from '../../support/shell/script.ts';
 import { BACKUP_TOOLS } from '../compose/roles.ts';
 import { isWithin } from '../mounts/project.ts';
 import { type Container, listDirectory, readFile } from './container.ts';
-import { CRON_DAEMONS, CRON_PATHS, hasSchedule, isCronPath, toScript } from './crontab.ts';
+import {
+  CRON_DAEMONS,
+  CRON_PATHS,
+  hasSchedule,
+  isCronPath,
+  listCommands,
+  PERIODIC,
+  toScript,
+} from './crontab.ts';
 
 export interface StartedCall extends Call {
   /** Whether cron runs it, or a loop that sleeps. */
@@ -34,7 +42,13 @@ const MENTIONS_TOOL = new RegExp(BACKUP_TOOLS);
 const OTHER_LANGUAGE = /^#!(?!.*sh\b)/;
 
 /** @param isApplication whether the program of its image, if that is unknown, is something other than cron */
-export function listStartedCalls(container: Container, isApplication: boolean): StartedCall[] {
+export const listStartedCalls = (container: Container, isApplication: boolean): StartedCall[] =>
+  trace(container, isApplication).calls;
+
+/** Returns the commands of the entries in its crontabs, and the paths of the scripts in directories such as /etc/cron.daily. */
+export const listCronCommands = (container: Container): string[] => [...trace(container, false).entries];
+
+function trace(container: Container, isApplication: boolean): Tracer {
   const tracer = new Tracer(container);
   const { command, workingDirectory: folder, files } = container;
   const start = { folder, isScheduled: false, isConditional: false, depth: 0 };
@@ -52,15 +66,16 @@ export function listStartedCalls(container: Container, isApplication: boolean): 
     );
   if (tracer.calls.some(startsCron) || (mayStartCron && !isApplication))
     tracer.followCron({ ...start, isScheduled: true });
-  return tracer.calls;
+  return tracer;
 }
 
 /** `service cron start` has it as an argument. */
-const startsCron = ({ program, words }: Call): boolean =>
+export const startsCron = ({ program, words }: Call): boolean =>
   CRON_DAEMONS.test(program === 'service' ? (words[1] ?? '') : program);
 
 class Tracer {
   readonly calls: StartedCall[] = [];
+  readonly entries = new Set<string>();
   readonly #container: Container;
   readonly #followed = new Set<string>();
 
@@ -103,7 +118,7 @@ class Tracer {
         const texts = [operands.join(' '), ...operands, ...one.documents].map((text) =>
           text.replaceAll('\\n', '\n'),
         );
-        for (const text of texts.filter(hasSchedule)) this.follow(toScript(text, target), origin);
+        for (const text of texts.filter(hasSchedule)) this.#followCrontab(text, target, origin);
         for (const word of [...operands, ...one.inputs])
           this.#followCrontabs(posix.resolve(one.folder, word), origin, target);
       }
@@ -116,9 +131,16 @@ class Tracer {
           this.follow(commandLine([target]), { ...origin, isScheduled: false, isConditional: true });
   }
 
+  #followCrontab(text: string, installedAt: string | undefined, origin: Origin): void {
+    for (const command of text.startsWith('#!') ? [] : listCommands(text, installedAt))
+      this.entries.add(command);
+    this.follow(toScript(text, installedAt), origin);
+  }
+
   #followCrontabs(path: string, origin: Origin, installedAt = path, depth = 0): void {
     const text = readFile(this.#container, path);
-    if (text !== undefined) return this.follow(toScript(text, installedAt), { ...origin, within: path });
+    if (text !== undefined && PERIODIC.test(posix.dirname(installedAt))) this.entries.add(installedAt);
+    if (text !== undefined) return this.#followCrontab(text, installedAt, { ...origin, within: path });
     for (const inner of depth < 2 && path !== '/' ? listDirectory(this.#container, path) : [])
       this.#followCrontabs(inner, origin, inner, depth + 1);
   }

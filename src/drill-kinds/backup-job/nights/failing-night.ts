@@ -34,7 +34,8 @@ export async function runFailingNight(night: Night): Promise<TakenBackup> {
         .map(({ node, inspection }) => refuseConnections(node, inspection)),
     ),
   );
-  const hasSucceeded = await tryJob(night);
+  // A loop has no exit code with which it could claim a backup.
+  const hasSucceeded = (await tryJob(night)) && drill.job.loops.length === 0;
   await Promise.all(undos.map((undo) => undo()));
   const seen = await finish();
   const { later, left } = await collectAgain(night, points);

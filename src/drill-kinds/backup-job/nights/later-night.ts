@@ -2,7 +2,6 @@
 import { rm } from 'node:fs/promises';
 import { runsSql } from '../../../databases/recognise.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { runJob } from '../../../pipeline/backup/job/run-job.ts';
 import type { StoredTarget } from '../../../pipeline/locate/find-stored.ts';
 import { withSources } from '../../../pipeline/plan/read-drill.ts';
 import { found } from '../../../pipeline/verify/baseline/job/nights/wording.ts';
@@ -10,6 +9,7 @@ import { type DrillError, isFinding } from '../../../support/errors.ts';
 import { step, withoutFacts } from '../../../support/trace.ts';
 import type { Seeded } from '../deploy-seeded.ts';
 import type { JobDrill } from '../read-job.ts';
+import { runNight } from '../run-once.ts';
 import { copyIn, findInCopy, type TakenBackup } from '../take-backup.ts';
 import { findLeft, type LaterCopy, type Left } from './good-backup.ts';
 import { ignoreFinding, toError } from './to-error.ts';
@@ -22,7 +22,7 @@ export interface Night {
 
 /** Returns false if the job fails or times out. */
 export const tryJob = ({ drill, seeded }: Night): Promise<boolean> =>
-  runJob(seeded.session, drill.job).then(
+  runNight(drill, seeded).then(
     () => true,
     (error: unknown) => {
       if (isFinding(error)) return false;

@@ -1,5 +1,6 @@
 // The checks of a job over several nights. They come before the comparison, since they name the cause of its differences.
 import type { Check } from '../../../model/check.ts';
+import { notChecked } from '../../../model/observation.ts';
 import { isLocalVolume } from '../../../pipeline/deploy/shared-storage.ts';
 import type { PlannedStore } from '../../../pipeline/backup/storage/plan-storage.ts';
 import { failureShows } from '../../../pipeline/verify/baseline/job/nights/failure-shows.ts';
@@ -11,9 +12,10 @@ import {
   type NodeStore,
   storageSurvives,
 } from '../../../pipeline/verify/baseline/job/nights/storage-survives.ts';
+import { found } from '../../../pipeline/verify/baseline/job/nights/wording.ts';
 import type { Snapshot } from '../../../pipeline/verify/baseline/job/snapshot.ts';
 import { type DataMount, labelOf } from '../../../pipeline/verify/baseline/stack/data-mounts.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { hostPathOf } from '../../../project/mounts/host-paths.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { once } from '../../../support/once.ts';
@@ -58,10 +60,17 @@ export function withNightChecks(
   return [
     ...(stores.length > 0 ? [storageSurvives(stores, drill.read.drill['copied-away'])] : []),
     ...(refusedBy ? [failureShows(refusedBy, () => findLoss(struck, snapshot, checks))] : []),
+    ...(drill.job.loops.length > 0 ? [withoutExitCode(drill.job.loops)] : []),
     secondNightRestored(secondNight && { ...backup, ...secondNight, untouched, copies, restored: snapshot }),
     ...checks,
   ];
 }
+
+const withoutExitCode = (loops: readonly ServiceFacts[]): Check => ({
+  ...failureShows([], async () => undefined),
+  observe: async () =>
+    notChecked(found('loop-has-no-exit-code', { services: loops.map(({ name }) => name) })),
+});
 
 /** Returns nothing for a store that the failure has not reached. */
 function describeStore(

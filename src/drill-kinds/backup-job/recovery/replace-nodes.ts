@@ -100,7 +100,7 @@ export async function prepareReplacements(
     const texts = Object.entries(session.reach?.texts ?? {});
     await copyFiles(
       node,
-      texts.map(([path, text]) => ({ path, from: '', text })),
+      texts.map(([path, text]) => ({ path, from: '', text, mode: 0o755 })),
     );
   }
 }

@@ -61,7 +61,8 @@ export async function findDifference(
     // A server that starts may skip numbers, or give back those that it had reserved.
     await compare(versions(), { skips: hasCounts ? [] : ['sequences'] }, rewrites.take);
     const suspects = differing.list() ?? rewrites.unclear.list();
-    if (suspects) return `${path}: ${listNames(suspects)}`;
+    if (suspects)
+      return `${path}: ${listNames(suspects)}. If the application is meant to change that, add \`rewrites: [${suspects.paths.slice(0, 5).join(', ')}]\` to the drill`;
   }
   return undefined;
 }

@@ -6,6 +6,9 @@ import { readTextSync } from '../../../support/read-text.ts';
 import { allNamed } from '../../../project/compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
+import { readFile } from '../../../project/sidecars/container.ts';
+import { containerOf } from '../../../project/sidecars/of-stacks.ts';
+import { listStartedCalls } from '../../../project/sidecars/started-calls.ts';
 import { mountedFilesOf, readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
 import { type Call, listCalls } from '../../../support/shell/calls.ts';
@@ -15,6 +18,7 @@ import { findRunbook } from '../find-runbook.ts';
 import { Choices } from '../choices.ts';
 import type { Entry } from '../drill-text.ts';
 import { isSecretPath } from '../runbook.ts';
+import { findCronJobs, runsCron, sleepsInLoop } from './scheduled.ts';
 import { findJobCommands, listCallsIn } from './service-commands.ts';
 
 export interface JobStep {
@@ -49,7 +53,7 @@ export async function findJobStep(named: string, context: Context): Promise<JobS
   );
 }
 
-/** Returns the service of that name, or the one that mounts that script, with its path in the container. */
+/** Returns the service of that name, or the one that mounts that script or runs it from its image, with its path in the container. */
 export function findJobService(
   named: string,
   stack: StackFacts,
@@ -57,7 +61,8 @@ export function findJobService(
   const [called] = allNamed(stack.services, named);
   if (called) return { service: called };
   const file = resolve(named);
-  if (readIfText(file) === undefined) return undefined;
+  const text = readIfText(file);
+  if (text === undefined) return undefined;
   for (const service of stack.services)
     for (const { source, target } of mountedFilesOf(service, stack).filter((one) =>
       isWithin(file, one.source),
@@ -70,6 +75,14 @@ export function findJobService(
         (service.backsUp !== undefined && !stack.files.some((path) => isWithin(path, source)));
       if (isOwn) return { service, script };
     }
+  for (const service of stack.services.filter(({ inProject }) => inProject?.built?.from)) {
+    const container = containerOf(service, stack);
+    const { included: script } =
+      listStartedCalls(container, false).find(
+        ({ included }) => included && readFile(container, included) === text,
+      ) ?? {};
+    if (script !== undefined) return { service, script };
+  }
   return undefined;
 }
 
@@ -79,15 +92,34 @@ function inService(service: ServiceFacts, stack: StackFacts, script?: string): J
   const own = { service, calls: listCallsIn(service, stack), sourced: [], placed: [] };
   if (isOneShot(service) && (script === undefined || own.calls.some(({ included }) => included === script)))
     return { ...own, entry: { value: { in: name } } };
+  const container = containerOf(service, stack);
+  const jobs = findCronJobs(container, script);
+  const [job] = jobs;
+  if (job && jobs.length === 1 && !job.fields.cron.startsWith('TODO'))
+    return { ...own, calls: job.calls, entry: { value: { in: name, ...job.fields } } };
+  if (job) {
+    const parts = [...new Set(jobs.map(({ fields }) => fields.cron))].filter(
+      (one) => !one.startsWith('TODO'),
+    );
+    const todo = `a part of the command that only one entry of the crontab has, or a step for each entry. They run ${parts.join(', ') || 'a variable'}`;
+    const value = { in: name, cron: 'TODO-entry' };
+    return { ...own, calls: jobs.flatMap(({ calls }) => calls), entry: { value, todo } };
+  }
   const { commands, isPartial } = findJobCommands(service, stack, script);
   const [command] = commands;
-  if (command !== undefined && commands.length === 1 && !isPartial)
-    return { ...own, calls: listCallsIn(service, stack, command), entry: { value: { in: name, command } } };
-  const advice =
-    command === undefined
-      ? 'If it is part of a loop, move it to a script of its own, so that the drill runs no copy of it'
-      : `Candidates${isPartial ? ', without their arguments' : ''}: ${commands.join(', ')}`;
-  const todo = `the command that makes one backup in ${name} and exits, as in its crontab. ${advice}`;
+  if (command !== undefined && commands.length === 1 && !isPartial) {
+    const calls = listCallsIn(service, stack, command);
+    // Only the running container has the crontab.
+    const cron = runsCron(container) ? calls[0]?.included : undefined;
+    return {
+      ...own,
+      calls,
+      entry: { value: { in: name, ...(cron === undefined ? { command } : { cron }) } },
+    };
+  }
+  if (sleepsInLoop(container)) return { ...own, entry: { value: { in: name } } };
+  const candidates = `. Candidates${isPartial ? ', without their arguments' : ''}: ${commands.join(', ')}`;
+  const todo = `the command that makes one backup in ${name} and exits; or \`cron\` with a part of its entry in a crontab; or neither, if ${name} loops and sleeps${command === undefined ? '' : candidates}`;
   return { ...own, entry: { value: { in: name, command: 'TODO-command' }, todo } };
 }
 

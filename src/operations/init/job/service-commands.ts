@@ -1,21 +1,22 @@
-// Reads the commands that a service runs, with the scripts of the project that it mounts.
+// Reads the commands that a service runs, with the scripts of the project that it mounts, or that its image is built from.
 import { basename } from 'node:path';
 import { commandLine } from '../../../support/program/shell.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { backupReason } from '../../../project/compose/roles.ts';
-import { mountedFilesOf, ownCommandOf, readMounted } from '../../../project/sidecars/mounted-files.ts';
+import { readFile } from '../../../project/sidecars/container.ts';
+import { mountedFilesOf } from '../../../project/sidecars/mounted-files.ts';
+import { containerOf } from '../../../project/sidecars/of-stacks.ts';
 import { type Call, listCalls, SOURCES } from '../../../support/shell/calls.ts';
 import { interpreterOf } from '../../../pipeline/scripts/interpreter.ts';
 
-export const listCallsIn = (
-  service: ServiceFacts,
-  stack: StackFacts,
-  command = ownCommandOf(service),
-): Call[] =>
-  listCalls(command, '/', {
+/** @param command default: its own */
+export function listCallsIn(service: ServiceFacts, stack: StackFacts, command?: string): Call[] {
+  const container = containerOf(service, stack);
+  return listCalls(command ?? container.command, container.workingDirectory, {
     values: service.environment,
-    include: (path) => readMounted(path, service, stack),
+    include: (path) => readFile(container, path),
   });
+}
 
 /**
  * Returns the commands that may make one backup in a sidecar that keeps running: the scripts that its own
@@ -50,7 +51,7 @@ export function findJobCommands(
   const hasJobInline = backupReason('', { ...service, image: '', environment: {} }) !== undefined;
   const mounted = hasJobInline ? [] : mountedFilesOf(service, stack).map(({ target }) => target);
   const commands = (script === undefined ? mounted : [script]).flatMap((path) => {
-    const text = readMounted(path, service, stack);
+    const text = readFile(containerOf(service, stack), path);
     const isScript = path === script || text?.startsWith('#!') === true || path.endsWith('.sh');
     // The file may lack the permission to be executed.
     return text !== undefined && isScript && path !== loop

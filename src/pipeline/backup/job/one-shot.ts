@@ -1,7 +1,6 @@
 // Runs a service that has no running container once, as `docker compose run` or a scheduler of the swarm would.
 import type { ServiceSpec, TaskInspection } from '../../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
-import { seconds } from '../../../support/clock.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import { asSettings, type TypedCommand } from '../../../support/program/typed-command.ts';
 import type { Swarm } from '../../../lab/swarm/swarm.ts';
@@ -9,6 +8,7 @@ import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { nodeOfProjects, startCompose, writeComposeFile } from '../../deploy/project/run-compose.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { JobOutput } from './output.ts';
+import { LONGEST_WAIT } from './tasks.ts';
 
 /** @param command replaces the service's entrypoint and command @throws DrillError `backup-job-failed`, a finding */
 export async function runOneShot(
@@ -38,8 +38,6 @@ export async function runOneShot(
 }
 
 const FAILED = ['failed', 'rejected', 'shutdown', 'orphaned'];
-/** The step's own timeout ends the wait earlier. */
-const LONGEST_WAIT = seconds(7 * 24 * 3600);
 
 async function runInSwarm(
   swarm: Swarm,
@@ -72,7 +70,7 @@ async function runInSwarm(
   await engine.services.remove(id);
   if (!failed) return;
   const [, exitCode] = /non-zero exit \((\d+)\)/.exec(failed.Status.Err ?? '') ?? [];
-  throw output.failure(exitCode === undefined ? 'failed' : `exited with code ${exitCode}`);
+  throw output.failure(exitCode === undefined ? 'failed' : Number(exitCode));
 }
 
 async function readLog({ nodes }: Swarm, { Status }: TaskInspection, output: JobOutput): Promise<void> {

@@ -51,19 +51,22 @@ export class JobOutput {
   async follow(node: string, running: ContainerProcess): Promise<number> {
     this.set(node, '');
     this.#running = running;
-    for await (const text of running.io.setEncoding('utf8') as AsyncIterable<string>)
-      this.#printed = (this.#printed + text).slice(-KEPT);
+    for await (const text of running.io.setEncoding('utf8') as AsyncIterable<string>) this.add(text);
     return running.exitCode();
   }
 
   set(node: string | undefined, printed: string): void {
     this.#node = node;
-    this.#printed = printed;
+    this.#printed = printed.slice(-KEPT);
+  }
+
+  add(printed: string): void {
+    this.#printed = (this.#printed + printed).slice(-KEPT);
   }
 
   /** Records the output for the report. @throws DrillError `backup-job-failed`, a finding */
   requireSuccess(exitCode: number): void {
-    if (exitCode !== 0) throw this.failure(`exited with code ${exitCode}`);
+    if (exitCode !== 0) throw this.failure(exitCode);
     // `pg_dump | gzip` exits with code 0 if only pg_dump fails.
     const output = this.#redacted();
     const fact: JobOutputFact = {
@@ -81,8 +84,9 @@ export class JobOutput {
     return redactJobOutput(`${whole.trimEnd()}\n${this.#running?.stderr() ?? ''}`).trim();
   }
 
-  /** @param what continues the title */
-  failure(what: string, hint?: string): DrillError {
+  /** @param end an exit code, or what continues the title */
+  failure(end: number | string, hint?: string): DrillError {
+    const what = typeof end === 'number' ? `exited with code ${end}` : end;
     const output = this.#redacted();
     const lines = output.split(/[\r\n]+/);
     const reason = quoteCause(output);
@@ -90,13 +94,14 @@ export class JobOutput {
     return finding(`${this.#title} ${what}${reason && `; it printed: ${reason}`}`, {
       code: 'backup-job-failed',
       node: this.#node,
+      exitCode: typeof end === 'number' ? end : undefined,
       output,
       isOwnOutput: true,
       hint:
         hint ??
         (isInit
           ? 'By default, the drill creates the repository before the job runs. If your job creates the repository itself, add `creates-repository: true` under `backup` in the drill file.'
-          : "Read the job's output in the report, and fix the cause. If the job failed because a remote server is unreachable: the lab has no internet access, and provides only the backup destination that `from` names in the drill file. Make other requests optional, e.g. with `|| true` after a monitoring ping."),
+          : "Read the job's output in the report, and fix the cause."),
     });
   }
 }

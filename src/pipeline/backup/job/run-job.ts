@@ -5,7 +5,7 @@ import type { ImageRecipe, NamedImage } from '../../../lab/lab.ts';
 import { resolvePath } from '../../../sources/tool.ts';
 import { orTimedOut } from '../../../support/abort.ts';
 import { minutes, type Seconds } from '../../../support/clock.ts';
-import { usage } from '../../../support/errors.ts';
+import { labFailure, usage } from '../../../support/errors.ts';
 import { typedCommand } from '../../../support/program/typed-command.ts';
 import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
@@ -13,10 +13,12 @@ import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts
 import { listFiles } from '../../deploy/host-files.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
+import type { JobStep } from '../../../project/drill-file/job-fields.ts';
 import { findService } from '../../../project/mounts/lookup.ts';
 import { locateSources, nodePathsOf } from '../storage/locations.ts';
 import { registerEnvFiles } from './env-values.ts';
-import { isOneShot, runInService } from './in-service.ts';
+import { isOneShot, runByCron, runInService } from './in-service.ts';
+import { awaitFirstSleep, runRound } from './loop.ts';
 import { JobOutput } from './output.ts';
 import { planScript, runScript, type ScriptContext } from './script.ts';
 import { registerSecrets, registerStackSecrets } from './secrets.ts';
@@ -25,6 +27,8 @@ export interface PlannedJob {
   /** What the job needs besides the images of the services. */
   readonly images: readonly (ImageRecipe | NamedImage)[];
   readonly steps: readonly PlannedStep[];
+  /** The services that loop and sleep. Their rounds have no exit code. */
+  readonly loops: readonly ServiceFacts[];
 }
 
 interface PlannedStep {
@@ -32,6 +36,8 @@ interface PlannedStep {
   readonly title: string;
   readonly timeout: Seconds;
   readonly run: (session: Session, output: JobOutput) => Promise<void>;
+  /** Set if the step is a round of this service's loop. */
+  readonly loop?: ServiceFacts;
 }
 
 const DEFAULT_TIMEOUT = minutes(10);
@@ -60,37 +66,69 @@ export async function planJob(
       });
     } else {
       const service = findJobService(fields.in, written, stacks);
-      const command = fields.command === undefined ? undefined : typedCommand(fields.command);
-      if (!command && !isOneShot(service))
-        throw usage(
-          `\`backup.command\` is missing, so the drill does not know how to start a backup in the service ${service.name}`,
-          'Set `backup.command` to the command that starts the backup in production, e.g. the command in the crontab. You can omit it only for a one-shot service, such as a swarm job or a service with 0 replicas.',
-        );
       steps.push({
         title: `the backup job in the service "${service.name}"`,
         timeout,
-        run: (session, output) => runInService(session, service, command, output),
+        ...planIn(service, fields),
       });
     }
   }
-  return { images, steps };
+  return { images, steps, loops: steps.flatMap(({ loop }) => loop ?? []) };
+}
+
+function planIn(
+  service: ServiceFacts,
+  { cron, command }: Extract<JobStep, { in: string }>,
+): Pick<PlannedStep, 'run' | 'loop'> {
+  if (cron !== undefined)
+    return { run: (session, output) => runByCron(session, service, { cron, command }, output) };
+  if (command === undefined && !isOneShot(service))
+    return { run: (session, output) => runRound({ session, service, output }), loop: service };
+  const typed = command === undefined ? undefined : typedCommand(command);
+  return { run: (session, output) => runInService(session, service, typed, output) };
 }
 
 /** Call it when the services are released. @throws DrillError `backup-job-failed`, a finding with the job's output */
 export async function runJob(session: Session, { steps }: PlannedJob): Promise<void> {
-  await registerSecrets((await Promise.all((session.ofProject ?? []).map(listFiles))).flat(), []);
-  for (const { title, timeout, run } of steps)
-    await step(`run ${title}`, async () => {
-      const output = new JobOutput(title);
-      const timedOut = new Error(`timed out after ${timeout} s`);
-      await orTimedOut(timeout, () => run(session, output), timedOut).catch((error: unknown) => {
-        if (error !== timedOut) throw error;
-        throw output.failure(
-          timedOut.message,
-          'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. Also check whether the job waits for a server on the internet, which the lab cannot reach.',
-        );
-      });
-    });
+  await registerProjectSecrets(session);
+  for (const one of steps) await step(`run ${one.title}`, () => runStep(session, one));
+}
+
+/** Waits until the loops sleep for the first time. @throws as `runJob` */
+export async function awaitLoops(session: Session, { steps }: PlannedJob): Promise<void> {
+  await registerProjectSecrets(session);
+  for (const { loop: service, ...one } of steps)
+    if (service)
+      await step(`wait until ${service.name} sleeps`, () =>
+        runStep(session, {
+          ...one,
+          loop: service,
+          run: (_, output) => awaitFirstSleep({ session, service, output }),
+        }),
+      );
+}
+
+const registerProjectSecrets = async ({ ofProject = [] }: Session): Promise<void> =>
+  registerSecrets((await Promise.all(ofProject.map(listFiles))).flat(), []);
+
+async function runStep(session: Session, { title, timeout, run, loop }: PlannedStep): Promise<void> {
+  const output = new JobOutput(title);
+  const timedOut = new Error(`timed out after ${timeout} s`);
+  await orTimedOut(timeout, () => run(session, output), timedOut).catch((error: unknown) => {
+    if (error !== timedOut) throw error;
+    if (loop)
+      throw labFailure(
+        `the service ${loop.name} did not call \`sleep\` for a minute or more within ${timeout} s`,
+        {
+          code: 'backup-job-not-run',
+          hint: 'If it has no loop that calls `sleep` by that name, set `cron` or `command` under `backup` in the drill file. If a round takes longer, raise `timeout`.',
+        },
+      );
+    throw output.failure(
+      timedOut.message,
+      'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. For a service that loops and sleeps, remove `command`.',
+    );
+  });
 }
 
 function findJobService(name: string, drill: BackupDrill, stacks: readonly StackFacts[]): ServiceFacts {

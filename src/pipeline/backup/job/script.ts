@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { stopOnAbort } from '../../../lab/tool-container.ts';
 import { resolvePath } from '../../../sources/tool.ts';
 import { labFailure, usage } from '../../../support/errors.ts';
+import { listCalls } from '../../../support/shell/calls.ts';
 import { systemReason } from '../../../support/system-error.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import { copyFiles, type HostFile } from '../../deploy/host-files.ts';
@@ -40,6 +41,8 @@ export interface PlannedScript extends ScriptContext {
   readonly file: HostFile;
   readonly argv: readonly string[];
   readonly directory: string;
+  /** Whether it reads its first argument, and the drill gives it none. */
+  readonly lacksArguments: boolean;
 }
 
 /** @throws DrillError `usage` for a file that is missing */
@@ -49,6 +52,7 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
   const text = await readFile(from, 'utf8').catch((error: unknown) => {
     throw usage(`backup.run: ${fields.run}: ${systemReason(error)}`, 'Correct the path.');
   });
+  requireRunnable(fields.run, text);
   for (const [path, placed] of Object.entries(fields.place)) {
     if (typeof placed !== 'string') continue;
     const where = fieldPath('backup.place', path);
@@ -73,7 +77,34 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
     file: { path, from, mode: 0o755 },
     argv: [...interpreterOf(basename(from), text), path],
     directory: (await findPlaced(start, fields, base)) ?? start,
+    lacksArguments: fields.arguments === undefined && readsArgument(text),
   };
+}
+
+const readsArgument = (text: string): boolean =>
+  listCalls(text, '/', { values: { 1: FIRST_ARGUMENT } }).some(
+    ({ words, assignments, isInFunction }) =>
+      !isInFunction &&
+      [...words, ...assignments.map(({ value }) => value)].some((one) => one.includes(FIRST_ARGUMENT)),
+  );
+const FIRST_ARGUMENT = '<first argument>';
+
+/** The script runs byte for byte. Only the user knows whether production's copy is the same. */
+function requireRunnable(written: string, text: string): void {
+  const isForShell = !/\.py$/.test(written) || text.startsWith('#!');
+  const [flaw, remedy] = text.startsWith('\uFEFF#!')
+    ? ['a byte order mark before `#!`', 'Save it as UTF-8 without one']
+    : isForShell && /^.*\r\n/.test(text)
+      ? [
+          'Windows line endings (CRLF)',
+          'Save it with LF. If git converts it here, add `*.sh text eol=lf` to .gitattributes',
+        ]
+      : [];
+  if (flaw)
+    throw usage(
+      `backup.run: ${written} has ${flaw}, so Linux can't run it as it is written`,
+      `${remedy}, and check the copy in production.`,
+    );
 }
 
 /** @throws DrillError `backup-job-failed`, a finding */
@@ -81,7 +112,7 @@ export async function runScript(session: Session, script: PlannedScript, output:
   const { fields, argv, directory } = script;
   const container: ManagerContainer = {
     program: 'unattended.py',
-    settings: { argv, arguments: fields.arguments ?? [] },
+    settings: { argv, arguments: fields.arguments ?? [], variables: variablesOf(session) },
     packages: fields.packages,
     paths: await copyToManager(session, script),
     reach: session.reach ?? NO_SERVERS,
@@ -97,9 +128,17 @@ export async function runScript(session: Session, script: PlannedScript, output:
         node: name,
         output: running.stderr(),
       });
+    if (exitCode !== 0 && script.lacksArguments) throw output.failure(exitCode, LACKS_ARGUMENTS);
     output.requireSuccess(exitCode);
   });
 }
+
+const LACKS_ARGUMENTS =
+  "The script reads `$1`. If production passes it arguments, add them under `backup` in the drill file: `arguments: [daily]`. Otherwise, read the job's output in the report, and fix the cause.";
+
+/** These would point the script at another engine than the lab's. */
+const variablesOf = ({ env }: Session): Session['env'] =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('DOCKER_')));
 
 /** @returns the paths of the node that the script has to see */
 async function copyToManager(

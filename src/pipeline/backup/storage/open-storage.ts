@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { quoteForShell } from '../../../support/program/shell.ts';
+import { step } from '../../../support/trace.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import type { Reach } from '../../deploy/reach.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
@@ -12,6 +13,7 @@ import { reachServers } from '../../restore/runbook/servers/reach.ts';
 import { openServers } from '../../restore/runbook/servers/open-servers.ts';
 import type { ServerDirectory } from '../../restore/runbook/servers/server.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
+import { openMonitors, type Ping } from '../job/pings.ts';
 import type { Interval } from './ageing/age.ts';
 import { type AgedStore, ageStore, isPartOf } from './ageing/age-store.ts';
 import { collectStore } from './collect.ts';
@@ -26,6 +28,8 @@ export interface OpenStorage {
   readonly differences: string[];
   /** Returns what the S3 server has noted about the job's calls. Call it before `collect`. */
   readNotes(): Promise<BucketNote[]>;
+  /** Returns the job's requests to the hosts under `pings` since the last call. */
+  takePings(): Promise<Ping[]>;
   /** Copies all stores to where `localDrill(directory)` reads them. @throws DrillError `nothing-stored`, a finding */
   collect(directory: string): Promise<void>;
   /** Counts the files of all stores, and changes nothing that a job sees. */
@@ -47,12 +51,15 @@ const isOnNodes = (location: Location): location is NodeLocation =>
 export async function openStorage(session: Session, plan: StoragePlan): Promise<OpenStorage> {
   const { swarm } = session;
   const { stores } = plan;
-  const [{ servers, directoryOf, readNotes }, repositories] = await Promise.all([
+  const [{ servers, directoryOf, readNotes }, repositories, monitors] = await Promise.all([
     openServers(
       session,
       stores.flatMap(({ location }) => (isOnNodes(location) ? [] : location)),
     ),
     Promise.all((plan.createsRepository ? [] : stores).map((store) => createEmptyRepository(swarm, store))),
+    plan.pings.length > 0
+      ? step('start a server for the pings', () => openMonitors(swarm, plan.pings))
+      : undefined,
   ]);
   const opened: OpenStore[] = [];
   for (const [index, store] of stores.entries()) {
@@ -64,7 +71,7 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
         : await prepareServer(session, directoryOf(location) as ServerDirectory, store, repository),
     );
   }
-  const reach = await reachServers(swarm, servers);
+  const reach = await reachServers(swarm, monitors ? [...servers, monitors] : servers);
   return {
     reach: {
       ...reach,
@@ -76,6 +83,7 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
         : `${address}: is a server of the lab that accepts any key: production's credentials are not tested`,
     ),
     readNotes,
+    takePings: async () => (await monitors?.takePings()) ?? [],
     async collect(directory) {
       for (const store of opened) await store.collect(directory);
     },

@@ -29,6 +29,8 @@ export interface StoragePlan {
   /** Whether the job initialises its repositories itself. */
   readonly createsRepository: boolean;
   readonly hasScript: boolean;
+  /** The hosts to which the job reports. */
+  readonly pings: readonly string[];
   /** The volumes and bind mounts that hold the backup, as in `MountFacts.source`. */
   readonly paths: readonly string[];
   /** Returns the drill with every `from` below `directory`, which `collect` fills. */
@@ -73,6 +75,7 @@ export async function planStorage(written: BackupDrill, base: string): Promise<S
     stores: [...stores.values()],
     createsRepository: steps.some((step) => step['creates-repository']),
     hasScript: steps.some((step) => 'run' in step),
+    pings: written.pings ?? [],
     paths: [...new Set(sources.flatMap(({ location }) => storageMountsOf(location, stacks)))],
     localDrill: (directory) => mapSources(written, (_, where) => copies.get(where)?.(directory) as Source),
     reword: (message, directory) =>

@@ -8,7 +8,7 @@ import { manual, type Need, type ReportChange, requiredBy, type Requirement } fr
 import { SERVICE_LABEL } from '../../../lab/swarm/service/containers.ts';
 import { adaptNetworks } from './adapt-networks.ts';
 import { withoutMachine, withoutPrivileged } from './without-machine.ts';
-import { changesContainers, type Reach, serviceWithReach } from '../reach.ts';
+import { type Reach, reachOf, serviceWithReach } from '../reach.ts';
 
 export interface NodeFacts {
   readonly processors: number;
@@ -70,11 +70,8 @@ export function adaptProject(
     const portable = withoutMachine(withoutAddresses(alone, readdressed), node, report);
     const isAllowed = allowed.includes(service.name) || allowed.includes(service.fullName);
     const inLab = isAllowed ? portable : withoutPrivileged(portable, report);
-    services[service.name] = asDeployed(
-      changesContainers(reach) ? serviceWithReach(inLab, reach) : inLab,
-      service,
-      added,
-    );
+    const own = reachOf(service.fullName, reach);
+    services[service.name] = asDeployed(own ? serviceWithReach(inLab, own) : inLab, service, added);
   }
   return {
     config: {

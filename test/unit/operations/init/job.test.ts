@@ -92,7 +92,26 @@ test('runs a script in the service that mounts it', async () => {
   const { drill } = await propose('pg_dump', { backup: { ...SIDECAR, command: 'crond -f' } }, [
     join(home, 'job.sh'),
   ]);
-  expect(drill['backup']).toEqual({ in: 'backup', command: 'sh /job.sh' });
+  expect(drill['backup']).toEqual({ in: 'backup', cron: '/job.sh' });
+});
+
+test.for([
+  ['/etc/cron.d/shop', '0 2 * * * root . /etc/profile; /job.sh hidden >/proc/1/fd/1', { cron: '/job.sh' }],
+  ['/etc/crontabs/root', '0 2 * * * cd / && sh job.sh\n0 * * * * /usr/bin/warm-cache', { cron: 'job.sh' }],
+  ['/etc/crontabs/root', '0 2 * * * /job.sh daily\n0 3 * * 0 /job.sh weekly', { cron: 'TODO-entry' }],
+  ['/etc/periodic/daily/save', '#!/bin/sh\n/job.sh', { cron: '/etc/periodic/daily' }],
+  [
+    '/etc/cron.daily/save',
+    '#!/bin/sh\n/job.sh',
+    { cron: '/etc/cron.daily', command: '/etc/cron.daily/save' },
+  ],
+] as const)('names the entry of %s: %s', async ([path, crontab, fields]) => {
+  await write('crontab', `${crontab}\n`);
+  const volumes = [...SIDECAR.volumes, `./crontab:${path}`];
+  const { drill, text } = await inSidecar('pg_dump >/out/db.sql', { command: 'crond -f', volumes });
+  expect(drill['backup']).toEqual({ in: 'backup', ...fields });
+  expect(drill['restore']).toMatchObject({ db: { postgres: '/db.sql' } });
+  expect(text).not.toContain('hidden');
 });
 
 test('reads the script of a sidecar that the host calls', async () => {
@@ -161,14 +180,12 @@ test('asks what copies a backup away that stays in a local volume', async () => 
   expect(todos).toEqual(['copied-away']);
 });
 
-test('takes neither the loop of a sidecar for its job, nor a password from it', async () => {
+test('lets a sidecar that loops run its own command, and takes no password from it', async () => {
   const loop = 'while :; do pg_dump -d postgres://shop:hidden@db >/out/db.sql; sleep 1d; done';
   for (const command of [['sh', '-c', loop], '/job.sh', 'sh -c "while sleep 1d; do /job.sh hidden; done"']) {
     const { drill, text } = await inSidecar(loop, { command });
-    expect(drill).toMatchObject({
-      backup: { command: 'TODO-command' },
-      restore: { db: { postgres: '/db.sql' } },
-    });
+    expect(drill['backup']).toEqual({ in: 'backup' });
+    expect(drill).toMatchObject({ restore: { db: { postgres: '/db.sql' } } });
     expect(text).not.toContain('hidden');
   }
   const { text, todos } = await inSidecar('restic -r rest:https://me:hidden@nas/shop backup /data');

@@ -70,6 +70,8 @@ export const found = defineFindings({
   }),
   'job-needs-no-connection': ({ servers }: { servers: readonly string[] }) =>
     `this failure does not apply: the job made a complete backup although ${few(servers)} refused connections`,
+  'loop-has-no-exit-code': ({ services }: { services: readonly string[] }) =>
+    `the loop in ${few(services)} has no exit code, so the drill did not test whether anybody learns of a failed backup`,
   'no-earlier-backup': ({ subject, path }: { subject: string; path: string }) => ({
     text: `the backup job keeps no earlier backup of ${subject}: each run overwrites or deletes the one before (${path}), so damage that is noticed late can't be repaired`,
     advice:

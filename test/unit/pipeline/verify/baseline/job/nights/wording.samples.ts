@@ -25,6 +25,7 @@ export const samples: Samples<typeof found> = {
   'failure-hidden': [{ servers: ['db'], error }],
   'failed-job-lost-backup': [dump],
   'job-needs-no-connection': [{ servers: ['db'] }],
+  'loop-has-no-exit-code': [{ services: ['backup'] }],
   'no-earlier-backup': [dump],
   'only-older-backup': [dump],
   'earlier-backup-in-pieces': [{ subject: 'uploads', path: '/uploads' }],

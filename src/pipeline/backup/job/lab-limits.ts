@@ -1,0 +1,60 @@
+// Failures of a backup job that are due to the lab: in production, the same job may succeed.
+import type { ServiceFacts } from '../../../project/compose/facts.ts';
+import { isFinding, labFailure } from '../../../support/errors.ts';
+import { findLackingImage, findLackingProgram, findUnreached } from '../../scripts/lacking.ts';
+
+const MAIL = /\b(?:mailx?|s-nail|mutt|sendmail|[ms]smtp): .*(?:not found|cannot|can't|could not)/i;
+
+interface Limit {
+  readonly reason: string;
+  readonly hint: string;
+}
+
+/** Turns a failed job into a failure of the lab, if it lacked something there. @param hasScript whether it runs on the manager */
+export function blameLab(error: unknown, hasScript: boolean): unknown {
+  if (!isFinding(error)) return error;
+  const { message, node, output = '', exitCode, isOwnOutput } = error;
+  const limit = limitOfNetwork(output) ?? (hasScript ? limitOfManager(exitCode, output) : undefined);
+  if (!limit) return error;
+  const { reason, hint } = limit;
+  return labFailure(`${reason}, and ${message}`, { code: 'job-needs-more', node, output, isOwnOutput, hint });
+}
+
+/** The lab ends a loop's sleep, but can't move its clock. */
+export const blameLoop = (error: unknown, [loop]: readonly ServiceFacts[]): unknown =>
+  loop && isFinding(error) && error.code === 'nothing-stored'
+    ? labFailure(`${error.message}, but the loop in ${loop.name} may wait for a time of day`, {
+        code: 'job-needs-more',
+        hint: `If it does, set \`backup.command\` in the drill file to the command that it runs then. ${error.hint}`,
+      })
+    : error;
+
+function limitOfNetwork(said: string): Limit | undefined {
+  if (MAIL.test(said))
+    return {
+      reason: 'the lab cannot send mail',
+      hint: "Turn the mail off with a variable under `env` in the drill file, or add `|| true` to the job's line that sends it.",
+    };
+  const unreached = findUnreached(said);
+  return (
+    unreached && {
+      reason: `the lab cannot reach ${unreached.host ?? 'other hosts'}`,
+      hint: `If the job only reports to it over HTTP or HTTPS, add \`pings: [${unreached.host ?? '<host>'}]\` to the drill file. If it stores the backup there, name that address in \`from\`.`,
+    }
+  );
+}
+
+function limitOfManager(exitCode: number | undefined, said: string): Limit | undefined {
+  const [image, program] = [findLackingImage(said), findLackingProgram(exitCode, said)];
+  if (image !== undefined)
+    return {
+      reason: `the lab does not have the image ${image}`,
+      hint: `Add \`pulls: [${image}]\` under \`backup\` in the drill file.`,
+    };
+  return program === undefined
+    ? undefined
+    : {
+        reason: `the lab does not have the program ${program}`,
+        hint: "If production's machine has it, add its Debian package to `packages` under `backup` in the drill file.",
+      };
+}
