@@ -220,6 +220,7 @@ describe.for(['docker', 'containerd'] as const)(
     test('has what they had, after a run that was killed, a restart and a clean', async () => {
       const run = host.start([...RUN, '--verbose']);
       await host.printed(run, 'single-manager: provision');
+      await expect.poll(leftovers, { timeout: 120_000 }).not.toEqual([]);
       run.kill('SIGKILL');
       await run;
       await host.restart();
