@@ -33,10 +33,11 @@ export function listNeeds({ failures, stored }: Project, { stores, machine, last
   const lines = (field: 'contacts' | 'keys'): string =>
     [...new Set(written.flatMap((one) => one[field] ?? []))].join('; ');
   const forecast = last?.stored?.restoreForecast?.requirements ?? [];
+  const withTestValues = stacks.flatMap(({ testFiles = [] }) => testFiles.map(({ path }) => path));
   const needs = {
     Contacts: lines('contacts'),
     Backup: list(stores.map(({ title }) => title)),
-    'Files that git lacks': list((machine?.files ?? []).map(shownPath)),
+    'Files that git lacks': list([...(machine?.files ?? []), ...withTestValues].map(shownPath)),
     Variables: list(machine?.variables ?? []),
     Secrets: list(listExternalValues(stacks).map(({ kind, name }) => `${kind} ${name}`)),
     'Keys are kept': lines('keys'),

@@ -5,6 +5,7 @@ import type { ObjectFacts, ServiceFacts, StackFacts } from '../../project/compos
 import { isPerTask } from '../../project/mounts/data.ts';
 import { textOf } from '../../project/compose/raw.ts';
 import { movedMountOf, rehearsedTarget } from '../../project/drill-file/other-images.ts';
+import { describeTestFiles } from '../../project/compose/test-files.ts';
 import { mountsDevice } from './devices.ts';
 import {
   manual,
@@ -35,7 +36,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
   /** Changes of deployed services, by their full names. */
   const edits = new Map<string, (spec: ServiceSpec) => ServiceSpec>();
   /** What is not as in the user's files, one sentence each. */
-  const differences: string[] = [];
+  const differences = describeTestFiles(stack);
   /** What a real swarm needs to run the files unchanged. */
   const requirements: Requirement[] = [];
 

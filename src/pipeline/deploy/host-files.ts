@@ -64,7 +64,14 @@ export async function createBindSources(
   const binds = stack.services.flatMap(({ mounts }) => mounts.filter(({ kind }) => kind === 'bind'));
   const sources = new Set(binds.map(({ source }) => source).filter((path) => !OF_THE_NODE.test(path)));
   const mounted = ofProject.filter(({ path }) => [...sources].some((source) => isWithin(path, source)));
-  const files = (await Promise.all(mounted.map(listFiles))).flat();
+  const withTestValues = (stack.testFiles ?? [])
+    .filter(({ path }) => sources.has(path) || mounted.some((one) => isWithin(path, one.path)))
+    .map(({ path, here }): HostFile => ({ path, from: here }));
+  const cloned = (await Promise.all(mounted.map(listFiles))).flat();
+  const files = [
+    ...cloned.filter(({ path }) => !withTestValues.some((one) => one.path === path)),
+    ...withTestValues,
+  ];
   const known = new Set([...files.map(({ path }) => path), ...restored]);
   const missing = await listMissing(
     node,

@@ -47,6 +47,15 @@ export async function findMounted(
       ...ofProject.map((one) => (declared.includes(one.path) ? { ...one, isDeclared: true } : one)),
       ...cloned,
     ];
+  // No entry helps with these.
+  const broken = needed.find(({ mend }) => mend !== undefined);
+  if (broken?.mend !== undefined)
+    throw usage(
+      `the stack mounts ${quoteNames([nameInDrill(broken, stacks)])}, but ${broken.why}`,
+      declared.includes(broken.name)
+        ? `${broken.mend} To use an empty directory instead, change \`project\` to \`empty\` in its entry under \`${field}\`.`
+        : broken.mend,
+    );
   const names = needed.map((one) => nameInDrill(one, stacks));
   const entries = names
     .map((name) => `${JSON.stringify(name)}: { project: "<why it is not in git>" }`)

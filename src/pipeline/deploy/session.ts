@@ -23,6 +23,7 @@ import { readBackedUp } from '../locate/backed-up/read-backed-up.ts';
 import { isInBackup } from '../../project/drill-file/in-backup.ts';
 import { jobServicesOf } from '../../project/drill-file/job-fields.ts';
 import type { Reach } from './reach.ts';
+import { readTestEnvFiles, type TestFields, withTestObjects } from './test-files.ts';
 
 /** What is known before a node starts. */
 export interface Stacks {
@@ -90,13 +91,14 @@ export interface Deployment {
 type StackFields = Pick<
   BackupDrillInput,
   'stack' | 'compose' | 'env' | 'leave-out' | 'allow' | 'folder' | 'backup'
-> & {
-  readonly from?: Source | undefined;
-  readonly nodes?: Topology | undefined;
-  readonly dataOn?: PlannedNode['role'] | undefined;
-  /** Separates the services as their constraints say. `backup` implies it. */
-  readonly spreads?: true | undefined;
-};
+> &
+  TestFields & {
+    readonly from?: Source | undefined;
+    readonly nodes?: Topology | undefined;
+    readonly dataOn?: PlannedNode['role'] | undefined;
+    /** Separates the services as their constraints say. `backup` implies it. */
+    readonly spreads?: true | undefined;
+  };
 
 /**
  * Reads the compose files that a drill names, and plans the nodes that they need.
@@ -111,17 +113,18 @@ export async function readStacks(
   open = storesOf(base),
 ): Promise<Stacks> {
   const backup = { base, at, from: fields.from, folder: fields.folder, open };
+  const testFiles = await readTestEnvFiles(fields, base);
   const { env, withheld } = await readDrillVariables(
     fields.env,
-    { isOfProject: fields.compose !== undefined },
+    { isOfProject: fields.compose !== undefined, testFiles },
     backup,
   );
   const isBackedUp = (files: string | readonly string[]): boolean => [files].flat().some(isInBackup);
-  const read = await Promise.all([
+  const plain = await Promise.all([
     ...Object.entries(fields.stack ?? {}).map(([name, files]) =>
       isBackedUp(files)
         ? readBackedUp({ kind: 'stack', name, files }, env, backup)
-        : readStack(name, pathsFrom(base, files), env),
+        : readStack(name, pathsFrom(base, files), env, testFiles),
     ),
     ...projectsOf(fields.compose).map(([name, files]) =>
       isBackedUp(files)
@@ -130,11 +133,12 @@ export async function readStacks(
             typeof files === 'string' ? resolvePath(base, files) : pathsFrom(base, files),
             env,
             name,
-            { oneShots: jobServicesOf(fields.backup) },
+            { oneShots: jobServicesOf(fields.backup), testFiles },
           ),
     ),
   ]);
-  requireNotWithheld(withheld, read);
+  requireNotWithheld(withheld, plain);
+  const read = await withTestObjects(plain, fields, base);
   const stacks = fields.backup
     ? read.map((stack) => withoutGuessedSidecars(stack, jobServicesOf(fields.backup)))
     : read;

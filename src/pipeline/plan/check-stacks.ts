@@ -8,6 +8,7 @@ import { runProgram } from '../../support/program/command.ts';
 import { environmentIn } from '../../project/compose/docker-environment.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
+import { HAS_TEST_VALUES, listTestFiles } from '../../project/compose/test-files.ts';
 import { namesStacks } from '../../project/drill-file/definition.ts';
 import { addedVolumes } from '../../project/drill-file/targets.ts';
 import { findNamed } from '../../project/mounts/lookup.ts';
@@ -39,6 +40,12 @@ export async function checkStacks(
   return [
     ...(await Promise.all(stacks.map((stack) => checkStack(stack, env)))),
     ...stacks.flatMap(checkBreaking),
+    ...[...new Set(stacks.flatMap(listTestFiles))].map((name): CheckedNeed => ({
+      subject: `file ${name}`,
+      state: 'ok',
+      detail: HAS_TEST_VALUES,
+      isNotice: true,
+    })),
     ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
       subject: `variable ${name}`,
       state: 'missing' as const,
@@ -50,12 +57,14 @@ export async function checkStacks(
 
 /** Runs `docker stack config` if Docker is installed, because its schema has more rules than ours. */
 async function checkStack(
-  { name, files, services, project, backedUp }: StackFacts,
+  { name, files, services, project, backedUp, testFiles = [] }: StackFacts,
   env: ReadDrill['env'],
 ): Promise<CheckedNeed> {
   // Compose has already validated a project when it was read.
   if (project) return { subject: `project ${name}`, state: 'ok', detail: count(services.length, 'service') };
   const need = { subject: `stack ${name}`, detail: count(services.length, 'service') };
+  // Docker would look for the real env files.
+  if (testFiles.some(({ field }) => field === 'env-files')) return { ...need, state: 'ok' };
   const argv = [
     'stack',
     'config',
@@ -115,11 +124,13 @@ function requireImageName(name: string, stacks: readonly StackFacts[]): void {
 /** @throws DrillError `usage` for a name in `secrets`, `configs` or `expect` that no stack has */
 export function requireNames({ drill, stacks, leftOut, targets }: Names): void {
   for (const kind of ['secret', 'config'] as const) {
-    const externals = stacks.flatMap((stack) => stack[`${kind}s`]).filter(({ isExternal }) => isExternal);
+    const all = stacks.flatMap((stack) => stack[`${kind}s`]);
+    const ofFiles = all.flatMap(({ name, fullName, file }) => (file === undefined ? [] : [name, fullName]));
+    const externals = all.filter(({ isExternal }) => isExternal);
     // An external secret or config must be given by its name in the swarm.
     const known = externals.map(({ fullName }) => ({ name: fullName, fullName }));
     for (const name of Object.keys(drill[`${kind}s`] ?? {}))
-      findNamed(`external ${kind}`, name, known, `${kind}s.${name}`);
+      if (!ofFiles.includes(name)) findNamed(`external ${kind}`, name, known, `${kind}s.${name}`);
   }
   // Without compose files, only the runbook knows which services exist.
   if (!namesStacks(drill)) return;

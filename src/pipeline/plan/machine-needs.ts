@@ -6,7 +6,7 @@ import type { MachineNeeds } from '../../drill/conditions.ts';
 import { findStoreNeeds } from '../../sources/needs.ts';
 import { storeKindOf, type StoreSource } from '../../sources/kinds.ts';
 import { resolvePath } from '../../sources/tool.ts';
-import type { StackFacts } from '../../project/compose/facts.ts';
+import { hereOf, type StackFacts } from '../../project/compose/facts.ts';
 import { headersOf } from '../verify/expect/header-values.ts';
 import { findRepository, readClone } from '../../project/mounts/clone.ts';
 import { isWithin } from '../../project/mounts/project.ts';
@@ -30,6 +30,9 @@ export async function listLocalPaths(drill: BackupDrill, base: string): Promise<
   ];
 }
 
+const hasTestValues = (path: string, stacks: readonly StackFacts[]): boolean =>
+  stacks.some((stack) => hereOf(stack, path) !== path);
+
 async function findNamed(drill: BackupDrill, base: string, stacks: readonly StackFacts[]) {
   const sources = sourcesOf(drill);
   const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
@@ -43,7 +46,9 @@ async function findNamed(drill: BackupDrill, base: string, stacks: readonly Stac
   ].filter((one) => typeof one === 'object');
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
   const named = [
-    ...[drill.env].flat().flatMap((one) => (typeof one === 'string' && !isInBackup(one) ? one : [])),
+    ...[drill.env, ...Object.values(drill['env-files'] ?? {})]
+      .flat()
+      .flatMap((one) => (typeof one === 'string' && !isInBackup(one) ? one : [])),
     // The drill file does not name these files, but Docker reads them, and git often ignores them.
     ...stacks.flatMap(({ project, files, envFiles, secrets }) => [
       ...(project ? files : []),
@@ -53,7 +58,10 @@ async function findNamed(drill: BackupDrill, base: string, stacks: readonly Stac
     ...values.flatMap((one) => ('file' in one ? one.file : [])),
     ...swarms.flatMap((one) => [one?.identity, one?.passphrase, one?.['unlock-key']]),
   ].filter((name) => name !== undefined);
-  const files = [...needs.flatMap((one) => one.files), ...named.map((name) => resolvePath(base, name))];
+  const files = [
+    ...needs.flatMap((one) => one.files),
+    ...named.map((name) => resolvePath(base, name)),
+  ].filter((path) => !hasTestValues(path, stacks));
   const directories = unique(needs.flatMap(({ path }) => path ?? []));
   return { stores, needs, values, files, directories };
 }
@@ -69,7 +77,9 @@ export async function findMachineNeeds(
   const configs = stacks.flatMap((stack) => stack.configs.flatMap(({ file }) => file ?? []));
   const placed = Object.values(drill.runbook?.place ?? {}).filter((one) => typeof one === 'string');
   // These are usually committed, so they are listed only if git says that they are not.
-  const others = [...configs, ...placed.map((name) => resolvePath(base, name))].filter(isFile);
+  const others = [...configs, ...placed.map((name) => resolvePath(base, name))].filter(
+    (path) => isFile(path) && !hasTestValues(path, stacks),
+  );
   return {
     packages: unique([...needs.flatMap(({ packages }) => packages), ...(namesZip(drill) ? ['7zip'] : [])]),
     files: unique([...((await notCloned(files, base)) ?? files), ...((await notCloned(others, base)) ?? [])]),

@@ -18,6 +18,7 @@ import { DrillError, hintOf, reworded, usage } from '../../support/errors.ts';
 import { count } from '../../support/count.ts';
 import { orchestratorOf } from '../deploy/orchestrator.ts';
 import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
+import { GIVE_TEST_VALUES } from '../../project/compose/test-files.ts';
 import { withOtherImages } from '../../project/drill-file/other-images.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';
 import { requireAllowed } from '../locate/backed-up/allowed.ts';
@@ -112,8 +113,10 @@ export function requireAccepted(request: Pick<Stacks, 'stacks'>): void {
   const more = others.length === 0 ? '' : ` (and ${count(others.length, 'more error')})`;
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
-    orchestratorOf(request).unit === 'project'
-      ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
-      : `Fix the problem at that line of the compose file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
+    first.missingFile !== undefined
+      ? `Create that file. ${GIVE_TEST_VALUES}`
+      : orchestratorOf(request).unit === 'project'
+        ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
+        : `Fix the problem at that line of the compose file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );
 }

@@ -42,7 +42,10 @@ export async function readBroughtAlong(
     readonly field?: string;
   },
 ): Promise<BroughtAlong> {
-  const files: HostFile[] = [];
+  // A script may source an env file, and so does its `docker compose`.
+  const files: HostFile[] = stacks
+    .flatMap(({ testFiles = [] }) => testFiles)
+    .flatMap(({ path, here, field }) => (field === 'env-files' ? { path, from: here } : []));
   const values: Record<string, Buffer> = {};
   // No new manager has them. From a store, it gets what `restore` names: the newest backup.
   const unwanted = await Promise.all(
@@ -145,5 +148,9 @@ async function listPlaced(
     clone: undefined,
     except: live,
   });
-  return [...all, ...committed];
+  const withTestValues = stacks
+    .flatMap(({ testFiles = [] }) => testFiles)
+    .flatMap(({ path: file, here }) => (isWithin(file, real) ? { path: asPlaced(file), from: here } : []));
+  const isKept = (file: HostFile): boolean => !withTestValues.some((one) => one.path === file.path);
+  return [...[...all, ...committed].filter(isKept), ...withTestValues];
 }

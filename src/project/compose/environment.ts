@@ -1,7 +1,9 @@
 // The environment of a service: from its env files, its own fields, and the shell that deploys it.
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { reasonOf } from '../../support/errors.ts';
 import { readEnvFile } from '../../support/env-file/env-file.ts';
+import { hereOf } from './facts.ts';
 import type { ComposeFile } from './load-compose-files.ts';
 import { fieldsOf, listOf, pairsOf, textOf } from './raw.ts';
 
@@ -14,10 +16,16 @@ export async function readEnvironment(
   const position = file.positionOf(['services', name, 'env_file']);
   const values: Record<string, string> = {};
   for (const path of envFilesOf(name, file)) {
-    const read = await readEnvFile(path, { dialect: 'docker', outer: env }).catch((error: unknown) => {
-      notes.refused(`env_file: ${reasonOf(error)}`, position);
-      return {};
-    });
+    const read = await readEnvFile(hereOf(file, path), { dialect: 'docker', outer: env }).catch(
+      (error: unknown) => {
+        notes.refused(
+          `env_file: ${reasonOf(error)}`,
+          position,
+          existsSync(path) ? {} : { missingFile: path },
+        );
+        return {};
+      },
+    );
     Object.assign(values, read);
   }
   const { environment } = fieldsOf(fieldsOf(file.content.services)[name]);

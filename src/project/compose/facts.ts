@@ -14,6 +14,8 @@ export interface StackFacts {
   readonly files: readonly string[];
   /** Absolute paths of the env files of services. */
   readonly envFiles: readonly string[];
+  /** The files for which the lab gets test values. */
+  readonly testFiles?: readonly TestFile[];
   /** Set if the lab gets mounted files from the working tree instead of the last commit: the project's directory if git is absent. */
   readonly workTree?: string;
   /** The `version` of the files; undefined if they have none. */
@@ -32,6 +34,15 @@ export interface StackFacts {
   readonly project?: ProjectFacts;
   /** Set if its files come from the backup. All its paths are those of the machine that was backed up then: this machine's mean nothing. */
   readonly backedUp?: BackedUp;
+}
+
+export interface TestFile {
+  /** Where production has the real one. */
+  readonly path: string;
+  /** Where this machine has the test values. */
+  readonly here: string;
+  /** The field of the drill file that gives them. */
+  readonly field: 'env-files' | 'secrets' | 'configs';
 }
 
 export interface BackedUp {
@@ -63,9 +74,12 @@ export interface BackedUpFile extends Readonly<Record<'uid' | 'gid' | 'mode', nu
   readonly isMounted: boolean;
 }
 
-/** Returns where this machine has a file of the stack. Of a stack from the backup, any other file is empty. */
-export const hereOf = ({ backedUp }: Pick<StackFacts, 'backedUp'>, path: string): string =>
-  backedUp ? (backedUp.files.find((one) => one.path === path)?.here ?? '/dev/null') : path;
+/** Returns where this machine has a file of the stack, or its test values. Of a stack from the backup, any other file is empty. */
+export const hereOf = (
+  { backedUp, testFiles }: Pick<StackFacts, 'backedUp' | 'testFiles'>,
+  path: string,
+): string =>
+  (backedUp?.files ?? testFiles)?.find((one) => one.path === path)?.here ?? (backedUp ? '/dev/null' : path);
 
 /** Never print any of it: it has passwords. */
 export interface ProjectFacts {
@@ -126,6 +140,8 @@ export interface Problem {
   readonly isFatal: boolean;
   /** Whether `docker compose` takes the file as it is written. */
   readonly suitsCompose?: boolean;
+  /** Absolute path of the file that is missing, if test values can replace it. */
+  readonly missingFile?: string;
   /** Names of the services that may fail in a swarm because of it. */
   readonly breaks?: readonly string[];
   readonly position: Position;

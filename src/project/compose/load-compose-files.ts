@@ -3,7 +3,7 @@ import { formatPath } from '../../support/schema-issues.ts';
 import { usage } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { readYaml } from '../../support/yaml.ts';
-import type { Position, Problem, Variable } from './facts.ts';
+import type { Position, Problem, TestFile, Variable } from './facts.ts';
 import { interpolate } from './interpolate.ts';
 import { type Fields, isFields } from './raw.ts';
 
@@ -15,6 +15,7 @@ export interface ComposeSource {
   readonly folder: string;
   /** What the shell that deploys has. */
   readonly env: Readonly<Record<string, string>>;
+  readonly testFiles?: readonly TestFile[];
   readonly notes: Notes;
 }
 
@@ -73,7 +74,7 @@ export function mapTexts(
   );
 }
 
-type Remarks = Pick<Problem, 'suitsCompose' | 'breaks'>;
+type Remarks = Pick<Problem, 'suitsCompose' | 'breaks' | 'missingFile'>;
 
 /** Collects variables, and what Docker refuses, ignores or changes, while files are read. */
 export class Notes {

@@ -3,12 +3,13 @@ import { knowNames, knowSecrets } from '../../support/redaction/names.ts';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { envFilesOf } from './environment.ts';
-import type { ObjectFacts, ServiceFacts, StackFacts, Variable } from './facts.ts';
+import type { ObjectFacts, ServiceFacts, StackFacts, TestFile, Variable } from './facts.ts';
 import { type ComposeFile, loadFile, Notes } from './load-compose-files.ts';
 import { fieldsOf, isFields, textOf, textsOf } from './raw.ts';
 import { checkReferences, checkSyntax, checkVersions } from './problems.ts';
 import { describeServices, mergeServices, readService, type Service } from './service.ts';
 import { checkSwarmChanges } from './swarm-changes.ts';
+import { withTestFiles } from './test-files.ts';
 import { decodeLoosely } from '../../support/decode-text.ts';
 
 /** Returns a placeholder of `init` for each variable without a value. */
@@ -22,20 +23,22 @@ export const placeholderOf = (variable: string): string =>
  * @param name of the stack: it is part of the names in the swarm
  * @param files in the order of `docker stack deploy -c a.yml -c b.yml`; all relative paths start from the folder of the first
  * @param env what the shell that deploys has; Docker reads no `.env`
+ * @param testFiles the env files that have test values
  * @throws DrillError `usage` for a file that is missing or no YAML; all else that is wrong is among the `problems`
  */
 export async function readStack(
   name: string,
   files: readonly string[],
   env: Readonly<Record<string, string>>,
+  testFiles: readonly TestFile[] = [],
 ): Promise<StackFacts> {
-  const stack = await read(name, files, env);
+  const stack = withTestFiles(await read(name, files, env, testFiles), testFiles);
   const placeholders = placeholdersOf(stack.variables);
   const unset = Object.keys(placeholders);
   const position = stack.variables.find(({ isSet }) => !isSet)?.position;
   if (!position || !stack.problems.some(({ isFatal }) => isFatal)) return stack;
   // One variable without a value may be the reason of many refusals.
-  const { problems: all } = await read(name, files, { ...placeholders, ...env });
+  const { problems: all } = await read(name, files, { ...placeholders, ...env }, testFiles);
   const others = all.filter(({ reason }) => !reason.includes('TODO-'));
   const isExplained = stack.problems.every(
     ({ isFatal, reason }) => !isFatal || others.some((one) => one.reason === reason),
@@ -49,11 +52,12 @@ async function read(
   name: string,
   files: readonly string[],
   env: Readonly<Record<string, string>>,
+  testFiles: readonly TestFile[],
 ): Promise<StackFacts> {
   const notes = new Notes();
   const paths = files.map((file) => resolve(file));
   const folder = dirname(paths[0] ?? '.');
-  const loaded = await Promise.all(paths.map((path) => loadFile(path, { folder, env, notes })));
+  const loaded = await Promise.all(paths.map((path) => loadFile(path, { folder, env, testFiles, notes })));
   checkVersions(loaded);
   for (const file of loaded) checkSyntax(file);
   const merged = await mergeFiles(loaded);
@@ -143,7 +147,8 @@ export function requireFiles(kind: string, objects: readonly ObjectFacts[], note
     if (isExternal || driver !== undefined) continue;
     if (file === undefined)
       notes.refused(`${kind} ${name}: has neither \`file\` nor \`external: true\``, position);
-    else if (!existsSync(file)) notes.refused(`${kind} ${name}: ${file} is missing`, position);
+    else if (!existsSync(file))
+      notes.refused(`${kind} ${name}: ${file} is missing`, position, { missingFile: file });
     else if (kind === 'secret') knowSecretIn(file);
   }
 }

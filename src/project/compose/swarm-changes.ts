@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { readText } from '../../support/read-text.ts';
 import { envFilesOf } from './environment.ts';
-import type { Problem, ServiceFacts, StackFacts } from './facts.ts';
+import { hereOf, type Problem, type ServiceFacts, type StackFacts } from './facts.ts';
 import type { ComposeFile } from './load-compose-files.ts';
 import { findProjectFiles } from './project/project-files.ts';
 import { fieldsOf, listOf, textOf } from './raw.ts';
@@ -38,7 +38,7 @@ export async function checkSwarmChanges(
         listOf(fields.ports).some((port) => /^(?!0\.0\.0\.0)(?:\d+(?:\.\d+){3}|\[.*\]):/.test(textOf(port)))
       )
         note('ports', 'Swarm publishes its ports on every address of the node');
-      const quoted = await findQuoted(envFilesOf(name, file));
+      const quoted = await findQuoted(envFilesOf(name, file).map((path) => hereOf(file, path)));
       if (quoted.length > 0)
         note('env_file', `Swarm keeps the quotes in the env_file value of ${quoted.join(', ')}`, [name]);
     }

@@ -225,6 +225,8 @@ const ManifestSetting = z
 
 const Values = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String));
 
+const Variables = z.union([texts, Values, z.array(z.union([text, Values])).min(1)]);
+
 const Fields = z.strictObject({
   title: text.optional(),
   formerly: text.optional().describe('earlier name of the drill, if its file was renamed: keeps its history'),
@@ -260,14 +262,21 @@ const Fields = z.strictObject({
     .describe(
       'services that stay privileged in the lab, each with the reason. With compose files in the backup, also services with devices, capabilities or the engine, and paths outside of the project',
     ),
-  env: z
-    .union([texts, Values, z.array(z.union([text, Values])).min(1)])
+  env: Variables.optional().describe(
+    'values for the variables of the compose files: a file with NAME=value, the values, or a list of both in which later ones win',
+  ),
+  'env-files': z
+    .record(text, Variables)
     .optional()
-    .describe(
-      'values for the variables of the compose files: a file with NAME=value, the values, or a list of both in which later ones win',
-    ),
-  secrets: z.record(text, ValueOrLiteral).optional().describe('values of external secrets, by their names'),
-  configs: z.record(text, ValueOrLiteral).optional().describe('values of external configs, by their names'),
+    .describe('test values for env files that git ignores, by their paths, each written like `env`'),
+  secrets: z
+    .record(text, ValueOrLiteral)
+    .optional()
+    .describe('values of external secrets, and test values for those with a `file`, by their names'),
+  configs: z
+    .record(text, ValueOrLiteral)
+    .optional()
+    .describe('values of external configs, and test values for those with a `file`, by their names'),
   copies: z
     .record(text, NamedCopy)
     .optional()
@@ -361,6 +370,7 @@ export const BackupDrill = Fields.superRefine(
       seed,
       backup,
       env,
+      'env-files': envFiles,
       manifest,
       loses,
       rewrites,
@@ -417,6 +427,8 @@ export const BackupDrill = Fields.superRefine(
         'runbook',
         'a `runbook` provides its own compose files: specify compose files on this machine instead of backup:/…, or none',
       );
+    if (envFiles !== undefined && written.every(isInBackup))
+      refuse('env-files', 'expected `stack` or `compose` with compose files on this machine');
     if (folder !== undefined && !written.some(isInBackup))
       refuse('folder', 'only for compose files in the backup, such as backup:/opt/shop/compose.yml');
     if (compose !== undefined && nodes !== undefined)
@@ -448,6 +460,7 @@ export function isDumpAlone({ stack, compose, runbook, swarm, restore }: Subject
 /** In these, 0042 and 1.10 are no numbers. */
 export const TEXT_FIELDS = [
   'env',
+  'env-files',
   'answers',
   'arguments',
   'value',

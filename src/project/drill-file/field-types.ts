@@ -26,7 +26,7 @@ export const Value = z
   ])
   .describe('where the value is: it is never written into the drill file');
 
-/** For an external secret or config. */
+/** For a secret or config. */
 export const ValueOrLiteral = z.union([
   ...Value.options,
   z.strictObject({ value: z.string().min(1).describe("a test value; never write production's here") }),

@@ -4,7 +4,7 @@ import { isInBackup, patternOf } from './in-backup.ts';
 
 /** They have values, commands and answers. */
 const HAS_VALUES =
-  /^(?:with|command|fetch|env|secrets|configs|contains|equals|sql|http|headers|answers|arguments|values|starts-empty|starts-after)$/;
+  /^(?:with|command|fetch|env|env-files|secrets|configs|contains|equals|sql|http|headers|answers|arguments|values|starts-empty|starts-after)$/;
 
 export function pathsIn(drill: Partial<BackupDrill>): string[] {
   const find = (value: unknown): string[] => {

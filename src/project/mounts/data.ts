@@ -38,11 +38,15 @@ export const withOneVolume = (stack: StackFacts): StackFacts => ({
   })),
 });
 
-/** Volumes that only an image declares are not among them: no file shows them. */
-export function findData({ services }: Pick<StackFacts, 'services'>): readonly DataPlace[] {
+/** Volumes that only an image declares are not among them: no file shows them. Nor are files with test values. */
+export function findData({
+  services,
+  testFiles = [],
+}: Pick<StackFacts, 'services' | 'testFiles'>): readonly DataPlace[] {
   const uses = services.flatMap((service) =>
     service.mounts
       .filter(({ kind }) => kind !== 'tmpfs' && kind !== 'other')
+      .filter(({ source }) => !testFiles.some(({ path }) => path === source))
       .map((mount) => ({ service, mount, name: nameOf(service, mount) })),
   );
   return [...Map.groupBy(uses, ({ name }) => name)].flatMap(([name, users]) => {

@@ -5,7 +5,7 @@ import { parseEnvFile, readEnvText } from '../../../support/env-file/env-file.ts
 import { usage } from '../../../support/errors.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
 import { secretsIn } from '../../../support/redaction/passwords.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
+import { hereOf, type StackFacts } from '../../../project/compose/facts.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -34,10 +34,12 @@ export async function requireOwnValues(
   stacks: readonly StackFacts[],
   base: string,
 ): Promise<void> {
-  for (const file of [env].flat()) if (typeof file === 'string') await readOwnValues(resolvePath(base, file));
-  for (const { project, envFiles } of stacks) {
+  for (const file of [env].flat())
+    if (typeof file === 'string') await readOwnValues(hereOf(stacks[0] ?? {}, resolvePath(base, file)));
+  for (const stack of stacks) {
+    const { project, envFiles } = stack;
     // Compose reads `.env` without this machine's variables. Only the values of secrets and configs are read by the drill.
     const [file, names] = [join(project?.folder ?? base, '.env'), Object.keys(project?.values ?? {})];
-    if (names.length > 0 && envFiles.includes(file)) await readOwnValues(file, names);
+    if (names.length > 0 && envFiles.includes(file)) await readOwnValues(hereOf(stack, file), names);
   }
 }

@@ -4,9 +4,9 @@ import { basename, dirname } from 'node:path';
 import type { Collected } from '../../../sources/collected.ts';
 import { resolvePath } from '../../../sources/tool.ts';
 import { usage } from '../../../support/errors.ts';
-import { readText } from '../../../support/read-text.ts';
+import { readText, readTextSync } from '../../../support/read-text.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
-import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { jobServicesOf } from '../../../project/drill-file/job-fields.ts';
 import { findService } from '../../../project/mounts/lookup.ts';
@@ -60,7 +60,7 @@ export async function readPassword(
 ): Promise<Pick<Collected, 'env' | 'files'>> {
   const { drill, stacks, env, base } = context;
   const file = 'env' in source && source.env !== undefined ? resolvePath(base, source.env) : undefined;
-  const ofSource = file === undefined ? {} : await readOwnValues(file);
+  const ofSource = file === undefined ? {} : await readOwnValues(hereOf(stacks[0] ?? {}, file));
   if (field !== 'restic' && field !== 'borg') return { env: {}, files: [] };
 
   const names = PASSWORD_VARIABLES[field];
@@ -123,7 +123,10 @@ function findTestValue(
     for (const stack of [...stacks.filter(isOwn), ...stacks]) {
       const object = stack[kind].find(({ name }) => name === key);
       if (!object) continue;
-      if (object.file !== undefined) return { file: object.file };
+      if (object.file !== undefined) {
+        const here = hereOf(stack, object.file);
+        return here === object.file ? { file: here } : { value: readTextSync(here) };
+      }
       const given = object.isExternal ? drill[kind]?.[object.fullName] : undefined;
       if (given && 'file' in given) return { file: resolvePath(base, given.file) };
       const value =

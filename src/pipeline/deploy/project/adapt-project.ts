@@ -1,4 +1,5 @@
 // What a drill changes in a project: only what the lab doesn't have, or must not touch. Each difference from the user's machine is reported.
+import { describeTestFiles } from '../../../project/compose/test-files.ts';
 import { describeIgnored, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { type Fields, fieldsOf, listOf, textOf } from '../../../project/compose/raw.ts';
 import { rehearsedTarget } from '../../../project/drill-file/other-images.ts';
@@ -83,7 +84,7 @@ export function adaptProject(
       configs: withDrillValues(configs),
     },
     volumes: Object.values(volumes).flatMap((one) => (one.external === true ? textOf(one.name) : [])),
-    differences: [...differences, ...describeIgnored(stack)],
+    differences: [...differences, ...describeIgnored(stack), ...describeTestFiles(stack)],
     requirements,
   };
 }

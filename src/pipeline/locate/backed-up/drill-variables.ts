@@ -22,7 +22,7 @@ export interface DrillVariables {
   readonly withheld: ReadonlyMap<string, string>;
 }
 
-type Kind = Readonly<{ isOfProject: boolean }>;
+type Kind = Readonly<{ isOfProject: boolean }> & Pick<StackFacts, 'testFiles'>;
 
 /** Reads no `.env`: `docker stack deploy` doesn't, and Compose does it by itself. Later entries win, and may refer to earlier ones. */
 export async function readDrillVariables(
@@ -54,12 +54,12 @@ async function readOwn<T extends object>(
   { base }: Backup,
 ): Promise<T | Variables> {
   if (typeof entry !== 'string') return entry;
-  const file = resolvePath(base, entry);
+  const file = hereOf(kind, resolvePath(base, entry));
   const instead = await describeIfNoFile(file);
   if (instead !== undefined)
     throw usage(
       `\`env\` in the drill must name a file, but ${file} ${instead}`,
-      'Set `env` to the path of an existing env file. A relative path starts from the directory of the drill file.',
+      'Set `env` to the path of an existing env file. A relative path starts from the directory of the drill file. If git ignores the file, give it test values under `env-files`.',
     );
   return readVariablesFile({ ...kind, file, outer: { ...process.env, ...earlier } });
 }
@@ -81,7 +81,7 @@ const readFromBackup = (
   kind: Kind,
   backup: Backup,
 ): Promise<Variables> =>
-  oncePerRun([questionOf(backup), written, kind, earlier], async (folder) => {
+  oncePerRun([questionOf(backup), written, kind.isOfProject, earlier], async (folder) => {
     const item = await findFile(patternOf(written), backup);
     const found = await followLinks(item, posix.dirname(item.path), item.path);
     requireSize(found.file.bytes, item.path, ENV_FILE_LIMIT);

@@ -152,7 +152,12 @@ async function bring(
     running.some(({ fullName }) => services.includes(fullName));
   const said = targets.filter((one) => one.kind === 'project' && isUsed(one)).map(({ name }) => name);
   const all = new Set([...along, ...said]);
-  const others = [...elsewhere, ...targets.map(({ name }) => name), ...all];
+  const others = [
+    ...elsewhere,
+    ...targets.map(({ name }) => name),
+    ...all,
+    ...(stack.testFiles ?? []).map(({ path }) => path),
+  ];
   const ofProject: ProjectPath[] = [];
   const missing: PlaceWithoutEntry[] = [];
   for (const path of all) {

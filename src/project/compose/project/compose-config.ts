@@ -1,4 +1,5 @@
 // Has Docker Compose read a project: what `docker compose config` prints is what a drill deploys.
+import { basename } from 'node:path';
 import { findCompose } from '../../../lab/compose-program.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { runProgram } from '../../../support/program/command.ts';
@@ -6,6 +7,7 @@ import { environmentIn } from '../docker-environment.ts';
 import { mapTexts } from '../load-compose-files.ts';
 import { type Fields, fieldsOf, textOf } from '../raw.ts';
 import { placeholderOf } from '../read-stack.ts';
+import { GIVE_TEST_VALUES } from '../test-files.ts';
 import type { ProjectFiles } from './project-files.ts';
 
 export interface ComposeConfig {
@@ -24,6 +26,10 @@ interface ConfigOptions {
   readonly env: Readonly<Record<string, string>>;
   /** Default: all services of the active profiles. */
   readonly services?: readonly string[];
+  /** The directory that stands for `/`, if Compose has to read copies of the files. */
+  readonly root?: string | undefined;
+  /** Whether the variables that Compose would leave empty get a placeholder, too. */
+  readonly fillsUnset?: boolean;
 }
 
 /**
@@ -54,22 +60,57 @@ export async function readWithOneShots(
 
 /** @throws DrillError `compose-refuses`, a mistake of usage; as `findCompose` */
 export async function readConfig(files: ProjectFiles, options: ConfigOptions): Promise<ComposeConfig> {
+  const { env, root = '', fillsUnset } = options;
   const required: string[] = [];
+  /** For each variable without a value, the placeholders that Compose has not refused yet. */
+  const left = new Map<string, string[]>();
+  const add = (names: readonly string[]): boolean => {
+    const added = names.filter((name) => !left.has(name));
+    for (const name of added) left.set(name, placeholdersFor(name, files.folder));
+    return added.length > 0;
+  };
+  let refused: string | undefined;
   for (;;) {
-    const placeholders = Object.fromEntries(required.map((name) => [name, placeholderOf(name)]));
+    const placeholders = Object.fromEntries([...left].map(([name, [value = '']]) => [name, value]));
     try {
-      return {
-        ...(await runConfig(files, { ...options, env: { ...options.env, ...placeholders } })),
-        required,
-      };
+      const { config, unset } = await runConfig(files, { ...options, env: { ...env, ...placeholders } });
+      if (!fillsUnset || !add(unset))
+        return {
+          config,
+          required,
+          unset: [...left.keys(), ...unset].filter((one) => !required.includes(one)),
+        };
     } catch (error) {
       if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
-      const [, name] = /required variable (\w+) is missing/.exec(error.output ?? '') ?? [];
-      if (name === undefined || required.includes(name)) throw refusal(files, error.output ?? '', required);
-      required.push(name);
+      const output = (error.output ?? '').replaceAll(root, '');
+      const [, missing] = /required variable (\w+) is missing/.exec(output) ?? [];
+      if (missing !== undefined && !required.includes(missing)) required.push(missing);
+      if (add([...required, ...(fillsUnset ? unsetIn(output) : [])])) continue;
+      // Compose quotes the value that it refuses. If that is no placeholder, it is what has replaced one.
+      const quoted = left.keys().find((name) => isQuotedIn(output, name));
+      refused = missing ?? quoted ?? refused;
+      const values = left.get(refused ?? '') ?? [];
+      values.shift();
+      if (values.length === 0) throw refusal(files, output, [...left.keys()]);
     }
   }
 }
+
+const isQuotedIn = (output: string, variable: string): boolean =>
+  new RegExp(`${placeholderOf(variable)}(?![a-z-])`, 'i').test(output);
+
+/** A variable may have to be a path, a project's name, a port, a duration or a boolean. Port 0 is none. */
+const placeholdersFor = (variable: string, folder: string): string[] => [
+  placeholderOf(variable),
+  '',
+  `./${placeholderOf(variable)}`,
+  basename(folder)
+    .toLowerCase()
+    .replaceAll(/[^a-z\d_-]|^[_-]+/g, ''),
+  '0',
+  '1',
+  'true',
+];
 
 /** Returns the options of `docker compose` that select the project in its folder. */
 export const optionsOf = ({ files, areNamed }: ProjectFiles, name: string | undefined): string[] => [
@@ -77,22 +118,24 @@ export const optionsOf = ({ files, areNamed }: ProjectFiles, name: string | unde
   ...(areNamed ? files.flatMap((file) => ['--file', file]) : []),
 ];
 
-async function runConfig(files: ProjectFiles, { name, env, services = [] }: ConfigOptions) {
+async function runConfig(files: ProjectFiles, { name, env, services = [], root = '' }: ConfigOptions) {
   const [program, ...words] = await findCompose();
   let warnings = '';
+  const folder = root + files.folder;
+  const options = optionsOf({ ...files, files: files.files.map((file) => root + file) }, name);
   const printed = await runProgram(
     program,
-    [...words, ...optionsOf(files, name), 'config', '--format', 'json', ...services],
+    [...words, ...options, 'config', '--format', 'json', ...services],
     {
-      cwd: files.folder,
+      cwd: folder,
       hasChildren: true,
       extendEnv: false,
-      env: environmentIn(files.folder, env),
+      env: environmentIn(folder, env),
       onWarnings: (text) => (warnings = text),
     },
   );
   return {
-    config: parseConfig(printed),
+    config: parseConfig(printed.replaceAll(root, '')),
     unset: unsetIn(warnings),
   };
 }
@@ -110,22 +153,29 @@ export const UNKNOWN_FIELD = /: (?:(\S+?):? )?[Aa]dditional propert(?:y (\w+) is
 
 /** @param required the variables for which Compose got a placeholder */
 function refusal({ files: [file] }: ProjectFiles, output: string, required: readonly string[]): DrillError {
-  const unset = [...required, ...unsetIn(output)];
+  const unset = [...new Set([...required, ...unsetIn(output)])];
   const newer = UNKNOWN_FIELD.test(output)
     ? " If production accepts this field, it has a newer Compose than this machine: install production's version here."
     : '';
   const cause = unset.length === 0 ? '' : ` These variables have no value: ${unset.join(', ')}.`;
+  const mend = /env file .* not found|Failed to load .*no such file/.test(output)
+    ? `Create that file. ${GIVE_TEST_VALUES}`
+    : `Correct the compose files or their variables. To reproduce the error, run \`docker compose config\` in the project directory.${cause}${newer}`;
   return new DrillError(`${file}: docker compose refuses the project: ${composeReason(output)}`, {
     code: 'compose-refuses',
     blame: 'usage',
-    hint: `Correct the compose files or their variables. To reproduce the error, run \`docker compose config\` in the project directory.${cause}${newer}`,
+    hint: mend,
   });
 }
 
 /** Returns the error that Compose has printed. It quotes lines of env files and values: of these, only names are kept. */
 export function composeReason(output: string): string {
   const line =
-    output.split('\n').find((one) => one.trim() !== '' && !/^time=|^WARN/.test(one)) ?? 'no reason';
+    // The error of a YAML file is on the next line.
+    output
+      .replace(/(?<=unmarshal errors:)\s+/, ' ')
+      .split('\n')
+      .find((one) => one.trim() !== '' && !/^time=|^WARN/.test(one)) ?? 'no reason';
   return line
     .replace(
       /(unterminated quoted value|[Ii]nvalid template|key cannot contain a space|unexpected character).*/,

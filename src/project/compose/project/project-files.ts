@@ -6,7 +6,7 @@ import { usage } from '../../../support/errors.ts';
 import { readText, requireSize } from '../../../support/read-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
 import { requireReadable } from '../../../support/yaml-limits.ts';
-import type { Position } from '../facts.ts';
+import { hereOf, type Position, type TestFile } from '../facts.ts';
 import { interpolate } from '../interpolate.ts';
 import type { Path } from '../load-compose-files.ts';
 import { fieldsOf, isFields, listOf, textOf } from '../raw.ts';
@@ -44,11 +44,12 @@ export interface ProjectFiles {
 export async function findProjectFiles(
   named: string | readonly string[],
   env: Values,
+  testFiles: readonly TestFile[] = [],
 ): Promise<ProjectFiles> {
   const [first = ''] = [named].flat();
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
   const folder = isFolder ? first : dirname(first);
-  const envFile = join(folder, '.env');
+  const envFile = hereOf({ testFiles }, join(folder, '.env'));
   requireEnvSize(envFile);
   // This registers its passwords, before any message of Compose can repeat one.
   await readEnvFile(envFile, { dialect: 'literal' }).catch(() => undefined);
@@ -164,15 +165,29 @@ export async function requireEnvSizes(written: readonly WrittenFile[], env: Valu
   for (const file of await resolvePaths(written, env, envEntriesOf)) requireEnvSize(file);
 }
 
-/** Returns the files with variables that are there: `.env`, and those of services. */
-export function envFilesIn(written: readonly WrittenFile[], folder: string): string[] {
+/** Returns the env files without which Compose refuses a service, whether they exist or not. */
+export const findRequiredEnvFiles = async (files: readonly string[], env: Values): Promise<string[]> =>
+  resolvePaths(await readWritten(files), env, (one) =>
+    servicesIn(one)
+      .flatMap(({ env_file }) => env_file)
+      .filter((entry) => textOf(fieldsOf(entry).required) !== 'false'),
+  );
+
+/** Returns the files with variables that are there, or have test values: `.env`, and those of services. */
+export function envFilesIn(
+  written: readonly WrittenFile[],
+  folder: string,
+  testFiles: readonly TestFile[],
+): string[] {
   const ofServices = written.flatMap((one) =>
     pathsIn(
       one,
       servicesIn(one).flatMap(({ env_file }) => env_file),
     ),
   );
-  return [...new Set([join(folder, '.env'), ...ofServices])].filter(existsSync);
+  return [...new Set([join(folder, '.env'), ...ofServices])].filter((path) =>
+    existsSync(hereOf({ testFiles }, path)),
+  );
 }
 
 /** Returns where the first file has what is at `path`, or else its start. */

@@ -1,14 +1,22 @@
 // Reads a project of `docker compose` into the facts of a stack: everything after the deployment is the same for both.
 import { join } from 'node:path';
 import { knowNames, knowSecrets } from '../../../support/redaction/names.ts';
-import type { InProject, ServiceFacts, StackFacts, Variable } from '../facts.ts';
+import {
+  hereOf,
+  type InProject,
+  type ServiceFacts,
+  type StackFacts,
+  type TestFile,
+  type Variable,
+} from '../facts.ts';
 import { type ComposeFile, Notes } from '../load-compose-files.ts';
 import { type Fields, fieldsOf, isFields, listOf, textOf, textsOf } from '../raw.ts';
 import { namesIn, readObjects, requireFiles } from '../read-stack.ts';
 import { describeServices, readService, type Service } from '../service.ts';
 import { readText } from '../../../support/read-text.ts';
 import { type ComposeConfig, optionsOf, readWithOneShots } from './compose-config.ts';
-import { lookUpInDotenv } from './dotenv.ts';
+import { lookUpInDotenv, readDotenv } from './dotenv.ts';
+import { createMirror } from './mirror.ts';
 import { readBuild } from './dockerfile.ts';
 import {
   envFilesIn,
@@ -20,27 +28,42 @@ import {
   type WrittenFile,
 } from './project-files.ts';
 
+interface ReadOptions {
+  /** Whether the folders of `build` are those of this machine. Default: true. */
+  readonly readsBuilds?: boolean;
+  /** See `readWithOneShots`. */
+  readonly oneShots?: readonly string[];
+  /** The env files that have test values. */
+  readonly testFiles?: readonly TestFile[];
+  /** Gives each variable without a value a placeholder, for `init`. */
+  readonly fillsUnset?: boolean;
+}
+
 /**
  * @param named as `findProjectFiles` takes it
  * @param env values that win over `.env`
  * @param name of the project. Default: the one that Compose gives it
- * @param options.readsBuilds whether the folders of `build` are those of this machine
- * @param options.oneShots see `readWithOneShots`
  * @throws DrillError `compose-refuses` and `usage`; a variable or the file of a secret that is missing is among the `problems`
  */
 export async function readComposeProject(
   named: string | readonly string[],
   env: Readonly<Record<string, string>>,
   name?: string,
-  {
-    readsBuilds = true,
-    oneShots = [],
-  }: { readonly readsBuilds?: boolean; readonly oneShots?: readonly string[] } = {},
+  { readsBuilds = true, oneShots = [], testFiles = [], fillsUnset = false }: ReadOptions = {},
 ): Promise<StackFacts> {
-  const found = await findProjectFiles(named, env);
+  const found = await findProjectFiles(named, env, testFiles);
   const written = await readWritten(found.files);
   await requireEnvSizes(written, env);
-  const read = await readWithOneShots(found, { name, env }, oneShots);
+  const dotenv = hereOf({ testFiles }, join(found.folder, '.env'));
+  await using mirror =
+    testFiles.length === 0
+      ? undefined
+      : await createMirror(
+          found,
+          { ...(await readDotenv(dotenv, found.folder).catch(() => ({}))), ...env },
+          testFiles,
+        );
+  const read = await readWithOneShots(found, { name, env, root: mirror?.path, fillsUnset }, oneShots);
   const { config } = read;
   const project = textOf(config.name);
   const file: ComposeFile = {
@@ -61,27 +84,28 @@ export async function readComposeProject(
     configs: readObjects(project, 'configs', [file]),
   };
   const notes = new Notes();
-  const variables = variablesOf(read, written, notes);
+  const variables = variablesOf(read, written, fillsUnset ? new Notes() : notes);
   for (const kind of ['secret', 'config'] as const)
     requireFiles(
       kind,
       objects[`${kind}s`].filter((one) => one.file !== undefined),
       notes,
     );
-  const values = await valuesOfObjects([...objects.secrets, ...objects.configs], found.folder, env);
+  const values = await valuesOfObjects([...objects.secrets, ...objects.configs], dotenv, found.folder, env);
   knowSecrets(Object.values(values));
   knowNames([
     ...[project, ...written.map((one) => one.file), ...services.flatMap(namesIn)],
     ...services.flatMap(({ inProject }) => inProject?.hosts ?? []),
     ...Object.values(objects).flatMap((all) => all.flatMap((one) => [one.name, one.fullName])),
   ]);
-  const envFiles = envFilesIn(written, found.folder);
+  const envFiles = envFilesIn(written, found.folder, testFiles);
   // `watch` follows the files that were read, and does not see what Compose reads.
   await Promise.allSettled(envFiles.map((one) => readText(one)));
   return {
     name: project,
     files: written.map((one) => one.file),
     envFiles,
+    ...(testFiles.length > 0 && { testFiles }),
     version: undefined,
     services,
     ...objects,
@@ -119,11 +143,12 @@ function variablesOf(
 /** `docker compose config` prints only the name of the variable that has a secret. */
 async function valuesOfObjects(
   objects: StackFacts['secrets'],
+  dotenv: string,
   folder: string,
   env: Readonly<Record<string, string>>,
 ): Promise<Record<string, string>> {
   const names = objects.map(({ fields }) => textOf(fields.environment)).filter(Boolean);
-  const values = { ...(await lookUpInDotenv(join(folder, '.env'), folder, names)), ...env };
+  const values = { ...(await lookUpInDotenv(dotenv, folder, names)), ...env };
   return Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
 }
 

@@ -35,7 +35,7 @@ export function stepsForPullRequests(kind: CiKind, { smoke, schedules }: CiJob):
     `On pull requests, CI runs the drills that have the tag \`smoke\` (currently ${smoke.names.join(', ')}). If these drills use an image that you build yourself, add the build command to the generated file. A comment in it says where.`,
     ...(missing.length > 0
       ? [
-          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. Give those drills test values instead, under \`env\` in the drill file or in a committed file.${schedules.length > 0 ? ' The steps below store the real secrets for the scheduled drills.' : ''}`,
+          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. Give those drills test values instead, under \`env\`, \`env-files\` or \`secrets\` in the drill file.${schedules.length > 0 ? ' The steps below store the real secrets for the scheduled drills.' : ''}`,
         ]
       : []),
   ];

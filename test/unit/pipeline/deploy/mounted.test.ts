@@ -28,6 +28,13 @@ test('what services only read comes along, and data starts empty', async () => {
   expect((await find(volumes)).sort()).toEqual(['conf', 'web.conf']);
 });
 
+test('a path that is declared and does not exist gets no advice to declare it', async () => {
+  await expect(find(['./plugins:/plugins'], { './plugins': { project: 'code' } })).rejects.toMatchObject({
+    message: 'the stack mounts "./plugins", but the path does not exist on this machine',
+    hint: expect.stringMatching(/^Create the missing file .* change `project` to `empty`/) as string,
+  });
+});
+
 test('settings and files that a service may write to are named, until the drill says what they are', async () => {
   const volumes = ['./conf:/etc/web', './users.db:/users.db'];
   await expect(find(volumes)).rejects.toMatchObject({
