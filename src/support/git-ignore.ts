@@ -19,6 +19,13 @@ export async function findNotIgnored(paths: readonly string[], cwd = '.'): Promi
   return paths.filter((_, index) => isAtRisk[index]);
 }
 
+/** False outside of a repository, and for a file that is committed. */
+export const isIgnored = (path: string): Promise<boolean> =>
+  runProgram('git', ['check-ignore', '--quiet', '--', basename(path)], { cwd: dirname(path) }).then(
+    () => true,
+    () => false,
+  );
+
 /** Lets the directory ignore itself, also in a repository that is created later. A failure is left to the next write there. */
 export const ignoreDirectory = (directory: string): Promise<void> =>
   writeFile(join(directory, '.gitignore'), '# Written by swarm-drill.\n*\n', { flag: 'wx' }).catch(

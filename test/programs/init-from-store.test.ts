@@ -74,7 +74,7 @@ async function initFromRestic(): Promise<string> {
   return init('--from', 'repository', '--env', 'backup.env');
 }
 
-test.for(['nightly/shop.zip', 'nightly/last.sql.zip', 'shop/db/last.zip'])(
+test.for(['nightly/shop.zip', 'nightly/last.sql.zip', 'shop/db/last.zip', 'nightly/shop-2026-12-20.zip'])(
   'finds the dump in %s in a repository, and not the one that a user has uploaded',
   needs('zip', '7-Zip'),
   async (zip) => {
@@ -86,10 +86,17 @@ test.for(['nightly/shop.zip', 'nightly/last.sql.zip', 'shop/db/last.zip'])(
     const drill = await initFromRestic();
     expect(drill).not.toContain('TODO');
     expect(parse(drill)).toMatchObject({
-      restore: { db: { postgres: join(project, 'srv', zip, 'shop.sql') } },
+      restore: { db: { postgres: join(project, 'srv', zip.replace('2026-12-20', '*'), 'shop.sql') } },
     });
   },
 );
+
+test('says why it could not look into an archive that may have the dump', async () => {
+  await rm(join(project, 'srv/dumps'), { recursive: true });
+  await write('srv/nightly/shop-2026-12-20.zip', 'PK\x03\x04 and nothing else');
+  // Which of the two depends on whether 7-Zip is installed.
+  expect(await initFromRestic()).toMatch(/TODO-dump.*shop-2026-12-20\.zip.*(?:7-Zip is needed|damaged)/);
+});
 
 test('leaves nothing to fill in where the repository shows everything', async () => {
   const drill = await initFromRestic();

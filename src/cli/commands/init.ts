@@ -1,7 +1,6 @@
 // swarm-drill init: from compose files to a drill of their backup or their backup job.
 import { join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
-import type { Problem } from '../../project/compose/facts.ts';
 import { initDrill, type InitOptions } from '../../operations/init/init.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { findNotIgnored } from '../../support/git-ignore.ts';
@@ -198,17 +197,24 @@ function printSteps(steps: readonly string[]): void {
 
 function describeDecision(
   name: string,
-  { isProject, objection }: { readonly isProject: boolean; readonly objection: Problem | undefined },
+  {
+    isProject,
+    objection,
+    ofJob,
+  }: Pick<Awaited<ReturnType<typeof initDrill>>, 'isProject' | 'objection' | 'ofJob'>,
   options: Omit<InitOptions, 'project'>,
 ): string[] {
   const [kind, list] = isProject ? ['project', 'docker compose ls'] : ['stack', 'docker stack ls'];
   return [
     objection &&
       `The drill uses \`docker compose\`, because the compose file is not written for Swarm (${objection.reason}). If production runs on a swarm, pass --stack.`,
+    ofJob?.kind &&
+      `The drill uses ${isProject ? '`docker compose`' : 'a swarm'}, because the job's commands need ${isProject ? 'a Compose project' : 'one'}.`,
     !isProject &&
       !options.stack &&
+      !ofJob?.kind &&
       'The drill deploys the stack to a swarm. If production runs `docker compose`, pass --compose.',
     options.name === undefined &&
-      `The ${kind} is called ${name}. If \`${list}\` shows a different name, pass that name with --name.`,
+      `The ${kind} is called ${name}${ofJob?.name === undefined ? '' : ', as in the job'}. If \`${list}\` shows a different name, pass that name with --name.`,
   ].filter((line) => typeof line === 'string');
 }

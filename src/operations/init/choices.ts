@@ -10,8 +10,8 @@ export interface Question {
   readonly candidates: readonly Candidate[];
   /** Whether anything speaks for the first candidate. Only then may a terminal preselect it. */
   readonly hasEvidence?: boolean;
-  /** Answers that change the line, and are no value for it: only a terminal offers them. */
-  readonly otherwise?: readonly Candidate[];
+  /** Answers that change the line, and are no value for it. `inFile` is how a TODO names one, if `what` does not. */
+  readonly otherwise?: readonly (Candidate & { readonly inFile?: string })[];
   readonly topic?: Topic | undefined;
   /** Lines that are shown above it. */
   readonly details?: readonly string[];
@@ -110,7 +110,8 @@ export const detailsOf = ({ bytes, note, changedAt }: Candidate): string =>
 const MOST_IN_A_LINE = 8;
 
 /** Returns the text of a TODO. */
-export function describeQuestion({ what, candidates }: Question): string {
+export function describeQuestion({ what: asked, candidates, otherwise = [] }: Question): string {
+  const what = [asked, ...otherwise.flatMap(({ inFile }) => inFile ?? [])].join('; or ');
   const listed = candidates
     .slice(0, MOST_IN_A_LINE)
     .map((one) => (detailsOf(one) ? `${one.value} (${detailsOf(one)})` : one.value));

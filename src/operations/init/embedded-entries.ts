@@ -37,7 +37,13 @@ export function proposeEmbedded(
       about: `restore.${name}.${first.kind}`,
       what: `the file that restores the database of ${name}: a copy that the job has written is safer than the live file`,
       placeholder: 'TODO-database',
-      otherwise: [{ value: NONE, note: `${name} has no such database` }],
+      otherwise: [
+        {
+          value: NONE,
+          note: `${name} has no such database`,
+          inFile: `remove the line if ${name} has no such database`,
+        },
+      ],
     },
     own.length > 0 ? { fitting: [...own, ...copies] } : { fitting: [], others: copies },
   );

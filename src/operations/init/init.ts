@@ -14,7 +14,7 @@ import { proposeForProject } from './propose-project.ts';
 import { proposeRunbookDrill } from './runbook.ts';
 import { asDirectory, findSource } from './source.ts';
 import { lookInto } from '../../pipeline/locate/search/look-into.ts';
-import { readSubject, readWithJob } from './read-subject.ts';
+import { readAsCloned, readSubject, readWithJob } from './read-subject.ts';
 import { type Ask, Choices } from './choices.ts';
 
 export interface InitOptions {
@@ -68,9 +68,9 @@ export async function initDrill(
   const isStack = options.stack === true || runbook?.stack !== undefined || paths.length === 0;
   const kind = isProject && paths.length > 0 ? 'project' : isStack ? 'stack' : undefined;
   const subject = await (job
-    ? readWithJob(paths, { kind, name, stackName: guessed }, job)
-    : readSubject(paths, { kind, name, stackName: guessed }));
-  const { stack, variables, envFile, objection } = subject;
+    ? readWithJob(paths, { kind, name, stackName: guessed }, { job, project })
+    : (runbook ? readSubject : readAsCloned)(paths, { kind, name, stackName: guessed }));
+  const { stack, variables, envFile, objection, ofJob } = subject;
   const stackName = runbook ? guessed : stack.name;
   const own = join(project, 'drills', `${stackName}${job ? '-job' : ''}.drill.yml`);
   const isBeside = runbook !== undefined && name === undefined && (await isOtherDrill(own));
@@ -108,7 +108,14 @@ export async function initDrill(
       )
     : await proposeForProject(
         subject,
-        { paths, base, look, isNamed: name !== undefined, mayBeProject: kind === undefined, job },
+        {
+          paths,
+          base,
+          look,
+          isNamed: (name ?? ofJob?.name) !== undefined,
+          mayBeProject: (kind ?? ofJob?.kind) === undefined,
+          job,
+        },
         choices,
       );
   if (!countsOnly) {
@@ -122,8 +129,11 @@ export async function initDrill(
     file,
     isProject: stack.project !== undefined,
     objection,
+    ofJob,
     todos,
-    problems: stack.problems.filter(({ reason }) => !reason.includes('TODO-')),
+    problems: stack.problems.filter(
+      ({ reason, missingFile }) => !reason.includes('TODO-') && !(job && missingFile),
+    ),
     /** The stack has no data to restore. */
     isEmpty: restored === 0,
     counts,

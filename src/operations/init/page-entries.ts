@@ -76,7 +76,7 @@ function chooseSection(name: string, text: string, choices: Choices): Choice {
       about: 'runbook.section',
       what: 'the heading of the part that restores',
       placeholder: 'TODO-section',
-      otherwise: [{ value: whole }],
+      otherwise: [{ value: whole, inFile: 'remove `section` for the whole page' }],
     },
     {
       fitting: findRestoreSections(name, lines).map(toCandidate),

@@ -25,7 +25,8 @@ export function proposePlace(one: PlaceWithoutEntry, sources: Sources, choices: 
   if (snapshot && sources.has) return snapshot;
   const isInBackup = path !== undefined && sources.has?.(path) === true;
   if (!isInBackup && place?.guess !== undefined) return askWhetherNeeded(name, one, sources, choices);
-  if (!sources.has && isCommitted) return { name, value: { project: 'TODO-why' }, todo: OF_PROJECT };
+  if (!sources.has && isCommitted)
+    return { name, value: { project: 'TODO-why' }, todo: `${OF_PROJECT}; or { empty: <why> }` };
   if (path === undefined) return askForFolder(name, one, sources, choices);
   if (sources.has?.(path) === false)
     return {
@@ -49,7 +50,7 @@ function askWhetherNeeded(name: string, one: PlaceWithoutEntry, sources: Sources
   const { value, todo } = choices.choose(
     {
       about: `restore.${name}`,
-      what: `why it needs no backup${sources.has ? ' (the backup has no data for it)' : ''}; or { files: <path in the backup> } if it has data`,
+      what: `why it needs no backup${sources.has ? ' (the backup has no data for it)' : ''}; or { files: <path in the backup> } if it has data${one.isOfProject && kind !== 'project' ? `; or ${OR_PROJECT}` : ''}`,
       placeholder: 'TODO-why',
       topic: LOOKS_DISPOSABLE,
     },
@@ -60,27 +61,30 @@ function askWhetherNeeded(name: string, one: PlaceWithoutEntry, sources: Sources
 }
 
 export const STAYS_EMPTY = 'nothing has to be restored';
+export const OR_EMPTY = '{ empty: <why> } if it needs no backup';
+const OR_PROJECT = '{ project: <why> } if no service keeps data there';
 
 /** Answers that are not a path: the note next to the answer, and the reason that is written to the drill file. */
-const WITHOUT_BACKUP: Readonly<Record<string, { readonly note: string; readonly reason: string }>> = {
+const WITHOUT_BACKUP: Readonly<Record<string, Readonly<Record<'note' | 'inFile' | 'reason', string>>>> = {
   project: {
     note: '(restore nothing; use the files in the project directory)',
+    inFile: OR_PROJECT,
     reason: 'it is part of the project',
   },
-  empty: { note: '(restore nothing; leave it empty)', reason: STAYS_EMPTY },
+  empty: { note: '(restore nothing; leave it empty)', inFile: OR_EMPTY, reason: STAYS_EMPTY },
 };
 
 function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, choices: Choices): Entry {
   const { place = { kind: 'bind', name: one.name } as const, stack, isOfProject, isCommitted } = one;
   const { fitting = [], others = [] } = sources.foldersFor?.(place) ?? {};
-  const orProject = isOfProject ? ', or { project: <why> } if no service keeps data there' : '';
   const isSettings = isCommitted && fitting.length === 0;
-  const unknown = isSettings
-    ? OF_PROJECT
-    : `${whyUnknown(one, stack, sources, [...fitting, ...others])}${orProject}`;
-  if (name.includes('TODO-')) return { name, value: { files: 'TODO-path' }, todo: unknown };
-  const otherwise = Object.entries(WITHOUT_BACKUP).flatMap(([value, { note }]) =>
-    value === 'project' && !isOfProject ? [] : { value, note },
+  const unknown = isSettings ? OF_PROJECT : whyUnknown(one, stack, sources, [...fitting, ...others]);
+  if (name.includes('TODO-'))
+    return { name, value: { files: 'TODO-path' }, todo: `${unknown}; or ${OR_EMPTY}` };
+  const otherwise = Object.entries(WITHOUT_BACKUP).flatMap(([value, { note, inFile }]) =>
+    value === 'project' && !isOfProject
+      ? []
+      : { value, note, ...(!(isSettings && value === 'project') && { inFile }) },
   );
   const { value, todo } = choices.choose(
     {

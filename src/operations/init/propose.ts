@@ -19,6 +19,8 @@ export interface ProposeOptions extends Omit<Member, 'stack'> {
   readonly variables?: readonly Variable[];
   /** Further lines of `env`. */
   readonly values?: readonly Entry[];
+  /** The lines of `env-files`. */
+  readonly testEnvFiles?: readonly Entry[];
   readonly copies?: readonly Entry[];
   /** Whether the user has given the name: a project needs it in the drill then. */
   readonly isNamed?: boolean;
@@ -167,20 +169,21 @@ export function addSubject(
 export function addVariables(
   text: DrillText,
   stack: StackFacts,
-  { envFile, variables = stack.variables, values = [] }: ProposeOptions,
+  { envFile, variables = stack.variables, values: given = [], testEnvFiles = [] }: ProposeOptions,
 ): void {
+  text.addAll('env-files', testEnvFiles);
   const unset = variables.filter(({ isSet }) => !isSet).map(({ name }) => name);
   const files = [envFile ?? []].flat();
   const todoOf = (name: string): string =>
     isSecret(name)
       ? 'a test value; or set `env: <file>` for all variables, which `restore` needs for a password'
       : 'its value; or set `env: <file>` for all variables';
-  if (files.length === 0)
-    return text.addAll('env', [
-      ...values,
-      ...unset.map((name) => ({ name, value: 'TODO-value', todo: todoOf(name) })),
-    ]);
-  const missing = unset.length > 0 ? `add ${unset.join(', ')} to it` : undefined;
+  // The user can add a variable to a file of their own.
+  const hasOwnFile = files.some((file) => !testEnvFiles.some(({ name }) => name === file));
+  const asked = hasOwnFile ? [] : unset.map((name) => ({ name, value: 'TODO-value', todo: todoOf(name) }));
+  const values = [...given, ...asked];
+  if (files.length === 0) return text.addAll('env', values);
+  const missing = hasOwnFile && unset.length > 0 ? `add ${unset.join(', ')} to it` : undefined;
   if (files.length === 1 && values.length === 0)
     return text.add({
       name: 'env',

@@ -14,7 +14,7 @@ import { yamlLine } from '../../support/yaml.ts';
 import type { Choices, Topic } from './choices.ts';
 import { proposeEmbedded } from './embedded-entries.ts';
 import { isInPhysical, proposePhysical, proposeTool } from './tool-entries.ts';
-import { proposePlace, STAYS_EMPTY } from './place-entries.ts';
+import { OR_EMPTY, proposePlace, STAYS_EMPTY } from './place-entries.ts';
 import type { KeptPlace } from '../../project/mounts/kept.ts';
 
 /** Returns the only dump that fits the server, or the one that a person has chosen. */
@@ -68,8 +68,16 @@ export function proposeRestore(
       {
         about: `restore.${name}.${database}`,
         otherwise: [
-          ...(copied ? [{ value: 'files', note: 'a copy of its data directory, without a dump' }] : []),
-          { value: 'empty', note: STAYS_EMPTY },
+          ...(copied
+            ? [
+                {
+                  value: 'files',
+                  note: 'a copy of its data directory, without a dump',
+                  inFile: `the line \`${yamlLine({ [nameInDrill(copied)]: { files: '<path>' } })}\` for a copy of its data directory`,
+                },
+              ]
+            : []),
+          { value: 'empty', note: STAYS_EMPTY, inFile: OR_EMPTY },
         ],
         what: `path of the dump in the backup, with * for its date${why === undefined ? '' : `: ${why}`}`,
         placeholder: 'TODO-dump',

@@ -57,7 +57,7 @@ export const chooseBackup = (
   choices.choose(
     {
       about: `restore.${name}.load`,
-      what: `path of the backup that ${tool} wrote${live ? `. To restore a copy of the live files of ${name} instead, replace this line with ${live.lines.map((line) => `\`${line}\``).join(' and ')}` : ''}`,
+      what: `path of the backup that ${tool} wrote; or { empty: <why> } if ${name} needs no backup${live ? `. To restore a copy of the live files of ${name} instead, replace this line with ${live.lines.map((line) => `\`${line}\``).join(' and ')}` : ''}`,
       placeholder: 'TODO-backup',
       ...(live && { topic: live.topic, otherwise: live.topic.answers }),
     },

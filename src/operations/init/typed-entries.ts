@@ -51,7 +51,7 @@ export function proposeArguments(
             about: 'runbook.arguments',
             what: 'the arguments of the script',
             placeholder: 'TODO-argument',
-            otherwise: [{ value: NONE }],
+            otherwise: [{ value: NONE, inFile: 'remove `arguments` if it needs none' }],
           },
           { fitting: [], others },
         )
@@ -88,7 +88,7 @@ export function proposeStarts(
         about: `runbook.${name}`,
         what,
         placeholder: 'TODO-command',
-        otherwise: [{ value: 'false', note: 'none' }],
+        otherwise: [{ value: 'false', note: 'none', inFile: 'false for none' }],
       },
       { fitting: isKnown ? [{ value: 'true' }] : [] },
     );

@@ -1,7 +1,8 @@
 // One command of a backup job, and what it does to data.
+import { posix } from 'node:path';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { Call } from '../../../support/shell/calls.ts';
-import type { Location } from './locations.ts';
+import { type Location, unknownLocation } from './locations.ts';
 import type { View } from './view.ts';
 
 /** What is at `source`, or below it, is afterwards at `target`. */
@@ -23,9 +24,16 @@ export interface JobCommand {
   readonly stdout: Location;
 }
 
-const WITH_VALUE =
-  /^(?:-e|--(?:i?exclude|include|endpoint(?:-url)?|profile|region|storage-class|acl|config|link-dest|repo|tag))$/;
-
-/** The values of other options count as operands. That does no harm, since they name no data. */
-export const operandsOf = ({ words }: Pick<Call, 'words'>): string[] =>
-  words.filter((word, at) => at > 0 && !/^-./.test(word) && !WITH_VALUE.test(words[at - 1] ?? ''));
+/** Returns that the data at these paths, and the command's input, go where only the program knows. */
+export const toUnknown = (
+  { call, view, stdin }: JobCommand,
+  option: string,
+  paths: readonly string[],
+): Transfer[] =>
+  [
+    ...paths.flatMap((word) => view.contentsOf(posix.resolve(call.folder, word)).map(({ source }) => source)),
+    ...(stdin === undefined ? [] : [stdin]),
+  ].map((source) => ({
+    source,
+    target: unknownLocation(`init does not know the option ${option} of ${call.program}`),
+  }));

@@ -32,7 +32,9 @@ export function readCopy(
   return operands.slice((verb ?? -1) + 1, -1).flatMap((word) => {
     const isContents =
       word.endsWith('/.') || (program === 'rsync' && word.endsWith('/')) || (mirrors && !isFile(word));
-    const isInto = isDirectory || (isFile(word) ? !isFile(last) : program === 'rsync');
+    // A directory with a new name each night would have to be created first.
+    const isInto =
+      isDirectory || (isFile(word) ? !isFile(last) && !nameOf(last).includes('$') : program === 'rsync');
     const to = isInto && !isContents ? `${target}/${nameOf(word)}` : target;
     const parts = locate
       ? [{ source: locate(word), below: '' }]

@@ -1,6 +1,6 @@
 // Follows each dump and volume through the commands of a backup job, to learn where its backup will have them.
 import { posix, relative } from 'node:path';
-import { isTar } from '../../../support/file-extensions.ts';
+import { isCalledEncrypted, isCalledZip, isTar } from '../../../support/file-extensions.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { parseAddress } from '../../../project/drill-file/address.ts';
 import { type DataPlace, findData } from '../../../project/mounts/data.ts';
@@ -11,11 +11,14 @@ import type { Transfer } from './command.ts';
 import type { JobStep } from './find-job.ts';
 import {
   dumpLocation,
+  IN_ARCHIVE,
   isInside,
   isTemporary,
   type Location,
   placeLocation,
   splitRepository,
+  unknownLocation,
+  whyUnknown,
 } from './locations.ts';
 import { readTransfers } from './transfers.ts';
 import { View } from './view.ts';
@@ -43,6 +46,8 @@ export interface JobSources {
 const UNKNOWN =
   'where the job writes: a path, a volume, `user@host:/path` or `s3://bucket`. For a repository, write `restic` or `borg` instead of `directory`';
 
+const KEY = 'a file with the test key that decrypts the backup; or `passphrase-file` instead of `key`';
+
 /** @param base the directory of the drill file */
 export function readJobSources(steps: readonly JobStep[], stack: StackFacts, base: string): JobSources {
   const transfers = steps.flatMap(({ calls, service }) =>
@@ -53,10 +58,14 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
     ...primariesOf(stack).flatMap((server) => [dumpLocation(server, 'data'), dumpLocation(server, 'roles')]),
     ...places.map((place) => placeLocation(place, stack)),
   ];
-  const followed = splitStores(new Map(origins.map((origin) => [origin, follow(origin, transfers)])));
-  const saved = [...followed.values()].some(({ length }) => length > 0)
-    ? followed
-    : readSidecars(steps, places, stack);
+  const computed = steps.flatMap(({ calls, service }) => {
+    const view = View.of(service, stack);
+    return [...new Set(calls.map(({ folder }) => folder))].map((folder) => view.locate('$?', { folder }));
+  });
+  const ends = new Map(origins.map((origin) => [origin, follow(origin, transfers, computed)]));
+  const all = [...ends.values()].flat();
+  const doubt = all.map(whyUnknown).find((reason) => reason !== undefined);
+  const saved = all.length > 0 ? splitStores(ends) : readSidecars(steps, places, stack);
   const stores = [...new Map([...saved.values()].flat().map(({ store }) => [store.at, store])).values()];
   const [first] = stores;
   const toFrom = ({ field, at }: Store): object => ({ [field]: inDrill(at, stack, base) });
@@ -64,12 +73,20 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
     const own = [...saved.values()].flat().find((one) => one.path === path.replace(/(?<=.)\/$/, ''));
     return own && own.store.at !== first?.at ? toFrom(own.store) : undefined;
   };
-  const dumpsOf = (server: ServiceFacts): Saved[] => saved.get(dumpLocation(server, 'data')) ?? [];
+  const dumpsOf = (server: ServiceFacts): Saved[] =>
+    // `*` alone would match any file beside the dump.
+    (saved.get(dumpLocation(server, 'data')) ?? []).filter(({ path }) => !/\/\*?$/.test(path));
   const from = first ? toFrom(first) : { directory: 'TODO-address' };
+  const isEncrypted = [...saved.values()].flat().some(({ path }) => path.split('/').some(isCalledEncrypted));
+  const todos = [
+    JSON.stringify(from).includes('TODO-') && `${UNKNOWN}${doubt === undefined ? '' : ` (${doubt})`}`,
+    isEncrypted && KEY,
+  ];
   const sources: Sources = {
-    from,
-    todo: JSON.stringify(from).includes('TODO-') ? UNKNOWN : undefined,
-    missing: 'the commands of the job do not show that it saves this',
+    from: { ...from, ...(isEncrypted && { key: 'TODO-file' }) },
+    todo: todos.filter(Boolean).join('; ') || undefined,
+    missing: doubt ?? 'the commands of the job do not show that it saves this',
+    instead: doubt,
     dumps: [],
     dumpOf(server, chosen) {
       const [only, another] = dumpsOf(server).filter(({ path }) => chosen === undefined || path === chosen);
@@ -80,15 +97,22 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
     folderOf(place) {
       const path = saved.get(placeLocation(place, stack))?.at(-1)?.path;
       // With the slash, a drill does not ask whether a directory in the tar was meant.
-      return path !== undefined && isTar(path) ? `${path}/` : path;
+      return path !== undefined && isArchive(path) ? `${path}/` : path;
     },
     ...(first && { has: () => true }),
   };
   return { sources, stores, ownFrom };
 }
 
-/** Returns where the data is when the job has ended: once for each command that reads it from its origin. */
-function follow(origin: Location, transfers: readonly Transfer[]): Location[] {
+const isArchive = (path: string): boolean => isTar(path) || isCalledZip(path);
+
+/**
+ * Returns where the data is when the job has ended: once for each command that reads it from its origin.
+ * @param computed where a path is that begins with a value which only a run would tell. It may be absolute
+ */
+function follow(origin: Location, transfers: readonly Transfer[], computed: readonly Location[]): Location[] {
+  const isComputed = (location: Location): boolean =>
+    computed.some((one) => isInside(location.replaceAll(/\$\w+/g, '$?'), one));
   const isLocal = (location: Location): boolean => /^(?:\/|@volume)/.test(location);
   const ends = transfers.flatMap((first, index) => {
     if (!isInside(origin, first.source)) return [];
@@ -99,22 +123,41 @@ function follow(origin: Location, transfers: readonly Transfer[]): Location[] {
       // A script that copies a directory into itself would double them each time.
       copies = [...left, ...taken.slice(-1).map((one) => target + one.slice(source.length))];
     }
-    const kept = copies.filter((one) => !isTemporary(one));
-    return kept.findLast((one) => !isLocal(one)) ?? kept.at(-1) ?? [];
+    const kept = copies.filter((one) => !isTemporary(one) || (one === copies.at(-1) && isComputed(one)));
+    const end = kept.findLast((one) => !isLocal(one) && !isTemporary(one)) ?? kept.at(-1);
+    if (end === undefined) return [];
+    return isComputed(end)
+      ? unknownLocation('the job computes the path, or gets it as an argument')
+      : withoutMarks(end);
   });
   return [...new Set(ends)];
+}
+
+/** A restore target can lead into only one archive, which it recognises by its name. */
+function withoutMarks(location: Location): Location {
+  const [archive = '', inside = '', ...deeper] = location.split(IN_ARCHIVE);
+  if (deeper.length > 0) return unknownLocation('the job packs one archive into another');
+  const isNamed = inside === '' || isArchive(archive) || whyUnknown(archive) !== undefined;
+  return isNamed
+    ? archive + inside
+    : unknownLocation('the commands of the job do not show the name of its archive');
 }
 
 /** `$?` and `$NAME` stand for what only a run would tell. */
 const asPattern = (path: string): string => path.replaceAll(/(?:\$(?:\?|\w+))+/g, '*');
 
 /** A directory is the outermost one with a fixed name that has a file of the backup. */
-function splitStores(ends: ReadonlyMap<Location, readonly Location[]>): Map<Location, Saved[]> {
+function splitStores(followed: ReadonlyMap<Location, readonly Location[]>): Map<Location, Saved[]> {
+  const ends = new Map(
+    [...followed].map(([origin, all]) => [origin, all.filter((one) => whyUnknown(one) === undefined)]),
+  );
   const directoryOf = (location: Location): Location => {
     const fixed = location.slice(0, location.includes('$') ? location.indexOf('$') : undefined);
-    const [, beforeTar = fixed] = /^(.*?\.(?:tar|tgz)\b)/.exec(fixed) ?? [];
+    const [, beforeTar = fixed] = /^(.*?\.(?:tar|tgz|zip)\b)/.exec(fixed) ?? [];
     const parent = beforeTar.slice(0, Math.max(beforeTar.lastIndexOf('/'), 0));
-    return parseAddress(parent) || parent.startsWith('@volume/') ? parent : location;
+    if (parseAddress(parent) || parent.startsWith('@volume/')) return parent;
+    // The user has to name a bucket or server that only a run would tell.
+    return /^[^$]*\$[^/]*(?=\/)/.exec(location)?.[0] ?? location;
   };
   const directories = [...ends.values()]
     .flat()

@@ -23,6 +23,17 @@ export const streamLocation = (): Location => `@temporary/${crypto.randomUUID()}
 
 export const isTemporary = (location: Location): boolean => location.startsWith('@temporary/');
 
+/** @param reason why the commands do not show it */
+export const unknownLocation = (reason: string): Location => `@unknown/${encodeURIComponent(reason)}`;
+
+export function whyUnknown(location: Location): string | undefined {
+  const [, reason] = /^@unknown\/([^/]*)/.exec(location) ?? [];
+  return reason && decodeURIComponent(reason);
+}
+
+/** Follows the name of a tar or zip file, before the path in it. */
+export const IN_ARCHIVE = '/@in';
+
 export const repositoryLocation = (tool: RepositoryTool, at: Location): Location =>
   `@${tool}/${encodeURIComponent(at)}`;
 

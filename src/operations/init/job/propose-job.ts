@@ -14,7 +14,7 @@ import { proposeRestore } from '../restore-entries.ts';
 import { findJobStep, type JobStep } from './find-job.ts';
 import { readJobSources, type Store } from './job-sources.ts';
 import { isInside, placeLocation } from './locations.ts';
-import { isPassword, proposeExternals, proposePassword, TEST_PASSWORD } from './test-values.ts';
+import { isPassword, proposePassword, proposeValues, TEST_PASSWORD } from './test-values.ts';
 
 interface JobOptions extends ProposeOptions {
   /** The scripts and services, in the order in which they run. */
@@ -39,7 +39,7 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
   }));
   const { sources, stores, ownFrom } = readJobSources(steps, stack, base);
   const tool = stores.map(({ field }) => field).find((field) => field === 'restic' || field === 'borg');
-  const password = tool ? proposePassword(steps, tool, base) : {};
+  const password = tool ? proposePassword(steps, tool, stack, base) : {};
 
   const text = new DrillText(`Does the backup job of ${stack.name} save all its data?`, choices);
   addSubject(text, [{ ...options, stack }], options, undefined);
@@ -53,8 +53,8 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
       ...(password.variable ? [password.variable] : []),
     ],
   });
-  text.addAll('secrets', proposeExternals(stack.secrets, stack));
-  text.addAll('configs', proposeExternals(stack.configs, stack));
+  text.addAll('secrets', await proposeValues(stack.secrets, stack));
+  text.addAll('configs', await proposeValues(stack.configs, stack));
   const application = stack.services.find(({ backsUp, database }) => (backsUp ?? database) === undefined);
   text.addAlternative(
     { name: 'seed', value: [{ in: application?.name ?? 'app', run: '../ops/seed.sh' }] },

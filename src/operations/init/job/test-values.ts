@@ -1,7 +1,9 @@
-// Proposes the test values of a backup job drill: passwords, external secrets, and where the repository's password is.
+// Proposes the test values of a backup job drill: passwords, secrets, and where the repository's password is.
+import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { isIgnored } from '../../../support/git-ignore.ts';
 import { readTextSync } from '../../../support/read-text.ts';
-import type { ObjectFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { hereOf, type ObjectFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import {
   PASSWORD_VARIABLES,
@@ -19,7 +21,11 @@ export const TEST_PASSWORD = 'only-for-tests';
 export const isPassword = (name: string): boolean =>
   /pass(?:word|wd|phrase)?(?:$|[-_.])|(?:^|[-_])pwd?$/i.test(name) && !name.endsWith('_FILE');
 
-export function proposeExternals(objects: readonly ObjectFacts[], { services }: StackFacts): Entry[] {
+/** Proposes values for the secrets or configs that a fresh clone lacks: external ones, and those whose file git ignores. */
+export async function proposeValues(
+  objects: readonly ObjectFacts[],
+  { services }: StackFacts,
+): Promise<Entry[]> {
   const isReadAsPassword = ({ name }: ObjectFacts): boolean =>
     services.some(({ environment, objectMounts }) =>
       Object.entries(environment).some(
@@ -29,13 +35,19 @@ export function proposeExternals(objects: readonly ObjectFacts[], { services }: 
       ),
     );
   const todo = `a test value, never production's; or { file: … }. Every password here is ${TEST_PASSWORD}`;
+  const isLacking = await Promise.all(
+    objects.map(async ({ isExternal, file }) =>
+      file === undefined ? isExternal : !existsSync(file) || isIgnored(file),
+    ),
+  );
   return objects
-    .filter(({ isExternal }) => isExternal)
-    .map((one) =>
-      isPassword(one.name) || isReadAsPassword(one)
-        ? { name: one.fullName, value: { value: TEST_PASSWORD } }
-        : { name: one.fullName, value: { value: 'TODO-value' }, todo },
-    );
+    .filter((_, index) => isLacking[index])
+    .map((one) => {
+      const name = one.isExternal ? one.fullName : one.name;
+      return isPassword(one.name) || isReadAsPassword(one)
+        ? { name, value: { value: TEST_PASSWORD } }
+        : { name, value: { value: 'TODO-value' }, todo };
+    });
 }
 
 /**
@@ -46,6 +58,7 @@ export function proposeExternals(objects: readonly ObjectFacts[], { services }: 
 export function proposePassword(
   steps: readonly JobStep[],
   tool: RepositoryTool,
+  stack: StackFacts,
   base: string,
 ): { readonly envFile?: string; readonly variable?: Entry } {
   const { password, command } = PASSWORD_VARIABLES[tool];
@@ -56,7 +69,7 @@ export function proposePassword(
   const setsIt = new RegExp(String.raw`^(?:export\s+)?${password}=[^$\n]*$`, 'm');
   const file = steps
     .flatMap(({ sourced }) => sourced)
-    .find((one) => !one.endsWith('.sh') && setsIt.test(readTextSync(one)));
+    .find((one) => !one.endsWith('.sh') && setsIt.test(readTextSync(hereOf(stack, one))));
   if (file !== undefined) return { envFile: relative(base, file) };
 
   const calls = steps.flatMap((step) => step.calls);

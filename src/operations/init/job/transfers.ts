@@ -7,15 +7,17 @@ import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts
 import { primariesOf } from '../../../pipeline/locate/search/dump-jobs.ts';
 import { type Call, listCalls, optionOf } from '../../../support/shell/calls.ts';
 import { dockerCallOf } from '../../../pipeline/scripts/docker-call.ts';
-import { type JobCommand, operandsOf, type Transfer } from './command.ts';
+import { type JobCommand, toUnknown, type Transfer } from './command.ts';
 import { COPIES, readCopy } from './copies.ts';
 import {
   dumpLocation,
+  IN_ARCHIVE,
   type Location,
   repositoryLocation,
   streamLocation,
   UNKNOWN_ADDRESS,
 } from './locations.ts';
+import { readArguments } from './options.ts';
 import { ownCommandOf, readMounted } from '../../../project/sidecars/mounted-files.ts';
 import { View } from './view.ts';
 
@@ -28,14 +30,16 @@ export function readTransfers(
 ): Transfer[] {
   const values = { ...view.environment };
   const directories: Location[] = [];
-  const streams = new Map(calls.map((call) => [call, streamLocation()]));
+  // By their words: the calls of a crontab are copies, whose `pipedFrom` is the original.
+  const streams = new Map(calls.map(({ words }) => [words, streamLocation()]));
   return calls.flatMap((call) => {
     for (const { name, value } of call.assignments) values[name] = value;
-    if (call.program === 'mkdir') directories.push(...operandsOf(call).map((one) => view.locate(one, call)));
-    const stdout = streams.get(call) as Location;
-    const stdin = call.pipedFrom && streams.get(call.pipedFrom);
+    if (call.program === 'mkdir')
+      directories.push(...readArguments(call).operands.map((one) => view.locate(one, call)));
+    const stdout = streams.get(call.words) as Location;
+    const stdin = call.pipedFrom && streams.get(call.pipedFrom.words);
     const file = call.outputs.find((one) => !one.startsWith('/dev/'));
-    const isPiped = calls.some(({ pipedFrom }) => pipedFrom === call);
+    const isPiped = calls.some(({ pipedFrom }) => pipedFrom?.words === call.words);
     const target = isPiped ? undefined : file === undefined ? output : view.locate(file, call);
     return [
       ...readCall({ call, view, stack, values, directories, stdin, stdout }),
@@ -69,7 +73,12 @@ function readCall(context: JobCommand): Transfer[] {
   }
   if (call.program === 'restic' || call.program === 'borg') return readSnapshot(context, call.program);
   if (call.program === 'tar') return readTar(context);
-  if (COPIES.test(call.program)) return readCopy(context, operandsOf(call));
+  if (call.program === 'zip') return readZip(context);
+  if (call.program === 'rm') return readRemoval(context);
+  if (COPIES.test(call.program)) {
+    const { operands, unknown } = readArguments(call);
+    return unknown === undefined ? readCopy(context, operands) : toUnknown(context, unknown, operands);
+  }
   return readDump(context) ?? readFilter(context);
 }
 
@@ -99,13 +108,19 @@ const EXTENSIONS: Readonly<Record<string, string>> = {
 };
 
 /** Compression and encryption. In a pipe, any program passes its input on. */
-function readFilter({ call, view, stdin, stdout }: JobCommand): Transfer[] {
+function readFilter(context: JobCommand): Transfer[] {
+  const { call, view, stdin, stdout } = context;
   const [named] = optionOf(call, '-o', '--output');
-  const toOutput = call.words.some((word) => /^-\w*c$|^--stdout$/.test(word)) && call.program !== 'gpg';
   const target = named === undefined ? undefined : view.locate(named, call);
   if (stdin !== undefined) return [{ source: stdin, target: target ?? stdout }];
   if (!Object.hasOwn(EXTENSIONS, call.program)) return [];
-  return [...operandsOf(call), ...call.inputs].map((word) => {
+  const given = readArguments(call);
+  // These only read a file that is compressed already.
+  if (given.has('d', 'l', 't', 'test', 'decrypt')) return [];
+  if (given.unknown !== undefined && named === undefined)
+    return toUnknown(context, given.unknown, given.operands);
+  const toOutput = given.has('c', 'stdout') && call.program !== 'gpg';
+  return [...given.operands, ...call.inputs].map((word) => {
     const source = view.locate(word, call);
     const isStreamed = toOutput || call.inputs.includes(word) || call.program === 'age';
     return {
@@ -123,36 +138,61 @@ const store = (view: View, folder: string, word: string, archive: Location): Tra
     target: archive + posix.join('/', word, below).replace(/\/$/, ''),
   }));
 
-function readTar({ call, view, stdout }: JobCommand): Transfer[] {
-  const words = call.words
-    .slice(1)
-    .flatMap((word) => /^(--(?:file|directory))=(.*)/.exec(word)?.slice(1) ?? word);
+function readTar(context: JobCommand): Transfer[] {
+  const { call, view, stdout } = context;
+  const given = readArguments(call);
+  if (!given.has('c', 'create')) return [];
   const members: { folder: string; word: string }[] = [];
-  let [folder, file, creates] = [call.folder, '-', false];
+  let [folder, file] = [call.folder, '-'];
   // A computed directory, such as that of `mktemp`, is absolute.
   const enter = (word: string): string =>
     word.startsWith('$')
       ? posix.resolve(call.folder, word.replace(/^\$\w+$/, '$?'))
       : posix.resolve(folder, word);
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] ?? '';
-    const letters = /^-[a-z]+$/i.test(word) || (at === 0 && !word.startsWith('-')) ? word : '';
-    creates ||= letters.includes('c') || word === '--create';
-    if (letters.includes('f') || word === '--file') file = words[++at] ?? '-';
-    else if (word === '-C' || word === '--directory') folder = enter(words[++at] ?? '');
-    else if (word === '--exclude') at++;
-    else if (letters === '' && !word.startsWith('-')) members.push({ folder, word });
-  }
-  const archive = file === '-' ? stdout : view.locate(file, call);
-  return creates ? members.flatMap((one) => store(view, one.folder, one.word, archive)) : [];
+  for (const { name, value = '' } of given.all)
+    if (name === 'f' || name === 'file') file = value;
+    else if (name === 'C' || name === 'directory') folder = enter(value);
+    else if (name === undefined) members.push({ folder, word: value });
+  if (given.unknown !== undefined)
+    return toUnknown(
+      context,
+      given.unknown,
+      members.map((one) => posix.resolve(one.folder, one.word)),
+    );
+  const archive = (file === '-' ? stdout : view.locate(file, call)) + IN_ARCHIVE;
+  return members.flatMap((one) => store(view, one.folder, one.word, archive));
+}
+
+function readZip(context: JobCommand): Transfer[] {
+  const { call, view, stdin } = context;
+  const {
+    operands: [file = '', ...members],
+    unknown,
+  } = readArguments(call);
+  if (unknown !== undefined) return toUnknown(context, unknown, members);
+  const archive = view.locate(posix.extname(file) === '' ? `${file}.zip` : file, call) + IN_ARCHIVE;
+  return members.flatMap((word) =>
+    word === '-' && stdin
+      ? { source: stdin, target: `${archive}/-` }
+      : store(view, call.folder, word, archive),
+  );
+}
+
+/** What the job always deletes is no backup: a program that is not known here has uploaded it. */
+function readRemoval({ call, view }: JobCommand): Transfer[] {
+  if (call.above.some(({ type }) => ['If', 'Case', 'AndOr', 'For', 'Function'].includes(type))) return [];
+  return readArguments(call)
+    .operands.filter((word) => !posix.basename(word).startsWith('$'))
+    .map((word) => ({ source: view.locate(word, call), target: streamLocation(), isMove: true }));
 }
 
 function readSnapshot(context: JobCommand, tool: 'restic' | 'borg'): Transfer[] {
   const { call, view, values, stdin } = context;
   const end = call.words.includes('--') ? call.words.indexOf('--') : call.words.length;
-  const words = operandsOf({ words: call.words.slice(0, end) });
+  const { operands: words, unknown } = readArguments({ program: tool, words: call.words.slice(0, end) });
   const verb = words.indexOf(tool === 'restic' ? 'backup' : 'create');
   if (verb < 0) return [];
+  if (unknown !== undefined) return toUnknown(context, unknown, words.slice(verb + 1));
   const [written] =
     tool === 'restic'
       ? optionOf(call, '-r', '--repo')

@@ -160,7 +160,7 @@ function chooseValue(name: string, { stack }: ReadProject, choices: Choices): Ch
     about: `env.${name}`,
     what: 'its value, which no file of the backup sets',
     placeholder: 'TODO-value',
-    otherwise: topic.answers,
+    otherwise: topic.answers.map((one) => ({ ...one, inFile: '"" if it is empty in production' })),
     topic,
   });
   const given = value === EMPTY && !decides ? '' : value;

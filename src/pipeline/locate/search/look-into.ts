@@ -118,7 +118,7 @@ export async function lookInto(
   const listed = share?.files ?? ofAll;
   const archives = findOwnArchives(source, lists).filter(({ name }) => share?.isOwn(`/${name}`) ?? true);
   const instead = findInstead(store, listed);
-  const { files, dumps, tars } = await search(listed, archives, stack);
+  const { files, dumps, tars, unreadable } = await search(listed, archives, stack);
   const lacksDump = primariesOf(stack).some((server) => !dumpFor(server, stack, dumps));
   const offered = [...dumps, ...(share && lacksDump ? await share.spareDumps() : [])];
   const starts = await readStarts(stack.services.some(dataStoreOf) ? files.values() : []);
@@ -153,10 +153,12 @@ export async function lookInto(
       ...(host !== undefined && { host }),
     },
     missing:
-      instead === undefined && 'archives' in source && lists.length > 1
-        ? 'no archive has this name or contains such a directory'
-        : `${last.name} has ${instead ?? 'no folder of that name'}`,
-    instead: instead && `${last.name} has ${instead}`,
+      instead === undefined && unreadable !== undefined
+        ? unreadable
+        : instead === undefined && 'archives' in source && lists.length > 1
+          ? 'no archive has this name or contains such a directory'
+          : `${last.name} has ${instead ?? 'no folder of that name'}`,
+    instead: instead ? `${last.name} has ${instead}` : unreadable,
     recorded: await findRecordedServices(ofAll, inTars, last),
     dumps: dumps.filter(({ isRoles }) => !isRoles).map(({ pattern }) => pattern),
     embedded: await findEmbedded(

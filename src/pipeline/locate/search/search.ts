@@ -3,6 +3,7 @@ import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts
 import { runsSql } from '../../../databases/recognise.ts';
 import { findKept, type KeptPlace } from '../../../project/mounts/kept.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
+import { hintOf, reasonOf } from '../../../support/errors.ts';
 import { isCalledZip } from '../../../support/file-extensions.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { type Files, findPlace } from './folders.ts';
@@ -16,6 +17,8 @@ export interface SearchResult {
   readonly dumps: readonly StoredDump[];
   /** Those of one place each, by its name. */
   readonly tars: ReadonlyMap<string, FoundTar>;
+  /** The first archive that could not be listed, and why. */
+  readonly unreadable?: string | undefined;
 }
 
 interface SearchContext {
@@ -80,16 +83,22 @@ const MOST_TARS = 5;
 async function openOthers(found: SearchResult, { stack, tars }: SearchContext): Promise<SearchResult> {
   const used = [...found.tars.values()].flatMap(({ folders }) => folders);
   const others = tars.filter(({ series }) => !used.some(({ pattern }) => pattern.startsWith(series)));
-  const lists = others.slice(0, MOST_TARS).map(({ list }) => list().catch(() => []));
+  const lists = await Promise.allSettled(others.slice(0, MOST_TARS).map(({ list }) => list()));
+  const [unreadable] = lists.flatMap((one) =>
+    one.status === 'rejected'
+      ? `${reasonOf(one.reason)}. ${hintOf(one.reason) ?? ''}`.replace(/[.\s]+$/, '')
+      : [],
+  );
   // A tar that is called like a volume may have the dump beside its folder.
   const ofPlaces = [...found.tars.values()].flatMap((tar) => (tar.folders.length > 1 ? tar.files : []));
-  const inside = [...(await Promise.all(lists)).flat(), ...ofPlaces];
+  const inside = [...lists.flatMap((one) => (one.status === 'fulfilled' ? one.value : [])), ...ofPlaces];
   const files = new Map([...found.files, ...inside.map((one) => [one.file.path, one] as const)]);
   // They may have the same dumps again.
-  if (undumpedIn(found, stack).length === 0) return { ...found, files };
+  if (undumpedIn(found, stack).length === 0) return { ...found, files, unreadable };
   return {
     ...found,
     files,
+    unreadable,
     dumps: [...found.dumps, ...joinTableDumps(await findDumps(inside, stack), inside)],
   };
 }

@@ -37,7 +37,8 @@ const CONTENTS = '/toc.dat';
 export const isNamedAsDump = (path: string): boolean =>
   DUMP.test(withoutCompression(path)) || OF_BORGMATIC.test(path) || path.endsWith(CONTENTS);
 function mayBeDump(path: string, stack: string): boolean {
-  const isCalled = WORDS.test(path);
+  // zip calls its standard input `-`.
+  const isCalled = WORDS.test(path) || path.endsWith('.zip/-');
   if (posix.extname(path) === '') return isCalled;
   if (/sql(?!ite)|dump|^\.pg(?!p)/i.test(posix.extname(path))) return true;
   const isOfStack = posix.basename(path).includes(stack);

@@ -1,5 +1,6 @@
 // What `init --job` reads from backup scripts and sidecars, and what it leaves to the user.
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { initDrill } from '../../../../src/operations/init/init.ts';
@@ -62,6 +63,18 @@ test.for([
     'pg_dump >/out/db.sql; rsync -a /data/uploads /out; rsync -a -e "ssh -p 2222" /out/ me@nas:/shop/',
     [{ directory: 'ssh://me@nas:2222/shop' }, '/db.sql', '/uploads'],
   ],
+  [
+    'pg_dump >/tmp/db.sql; aws s3 cp /tmp/db.sql s3://shop/db.sql --sse AES256; aws --profile x s3 sync /data/uploads s3://shop/files',
+    [{ directory: 's3://shop' }, '/db.sql', '/files'],
+  ],
+  [
+    'pg_dump | gzip -9 >/out/db.sql.gz; gzip -t /out/db.sql.gz || rm /out/db.sql.gz; tar cfz /out/up.tgz -C /data uploads',
+    [{ directory: '/mnt/nas' }, '/db.sql.gz', '/up.tgz/uploads'],
+  ],
+  [
+    'cd /data; pg_dump >db.sql; zip -qr /out/shop-$(date +%F) db.sql uploads; rm db.sql',
+    [{ directory: '/mnt/nas' }, '/shop-*.zip/db.sql', '/shop-*.zip/uploads'],
+  ],
 ] as const)('follows the data through a sidecar that runs %s', async ([script, [from, postgres, files]]) => {
   const { drill, todos, file } = await inSidecar(script, { environment: { RESTIC_PASSWORD: 'hidden' } });
   expect(file).toBe(join(home, 'drills/shop-job.drill.yml'));
@@ -108,7 +121,7 @@ test.for([
 ] as const)('names the entry of %s: %s', async ([path, crontab, fields]) => {
   await write('crontab', `${crontab}\n`);
   const volumes = [...SIDECAR.volumes, `./crontab:${path}`];
-  const { drill, text } = await inSidecar('pg_dump >/out/db.sql', { command: 'crond -f', volumes });
+  const { drill, text } = await inSidecar('pg_dump | cat >/out/db.sql', { command: 'crond -f', volumes });
   expect(drill['backup']).toEqual({ in: 'backup', ...fields });
   expect(drill['restore']).toMatchObject({ db: { postgres: '/db.sql' } });
   expect(text).not.toContain('hidden');
@@ -162,6 +175,11 @@ test.for([
     'pg_dump >/out/db.sql; cp -a /data/uploads /out/; rclone sync /out b2:shop',
     ['from'],
   ],
+  [
+    'the key of an encrypted dump',
+    'pg_dump | age -r "$TO" -o /out/db.sql.age; cp -a /data/uploads /out/',
+    ['from'],
+  ],
   ['a program that it does not know', 'kopia snapshot /data', ['from', 'restore.db', 'restore.uploads']],
   [
     'a password that no file has',
@@ -170,6 +188,125 @@ test.for([
   ],
 ] as const)('asks about %s', async ([, script, todos]) => {
   expect((await inSidecar(script)).todos).toEqual(todos);
+});
+
+test.for([
+  ['aws s3 cp /out/db.sql s3://shop/db.sql --grants read=hidden', 'the option --grants of aws'],
+  ['rsync -aR /out/db.sql me@nas:/shop/', 'the option -R of rsync'],
+  ['cp -t /out/old /out/db.sql', 'the option -t of cp'],
+  ['gzip --suffix=hidden /out/db.sql', 'the option --suffix of gzip'],
+  ['tar cf /out/all.tar --transform s/out/in/ /out/db.sql', 'the option --transform of tar'],
+  ['restic -r /out/repo backup --new hidden /out/db.sql', 'the option --new of restic'],
+  ['tar czf "/out/$1" -C /out db.sql', 'the name of its archive'],
+  ['mv /out/db.sql "$TARGET/db.sql"', 'computes the path'],
+  ['mv /out/db.sql "/out/$(name-of-backup)"', 'path of the dump'],
+  ['mc cp /out/db.sql minio/shop; rm /out/db.sql', 'path of the dump'],
+] as const)('guesses no path for a dump after %s', async ([command, reason]) => {
+  const { drill, text } = await inSidecar(`pg_dump >/out/db.sql; ${command}`, { image: 'tools:1' });
+  expect(drill['restore']).toMatchObject({ db: { postgres: 'TODO-dump' } });
+  expect(text).toContain(reason);
+  expect(text).not.toContain('hidden');
+});
+
+test('names `empty` in each question about a restore target', async () => {
+  const web = { ...WEB, volumes: [...WEB.volumes, './media:/srv/media'] };
+  const mongo = { image: 'mongo:8', volumes: ['dumps:/data/db'] };
+  const { text } = await propose('true', { web, mongo }, [join(home, 'job.sh')]);
+  const lines = text.split('restore:\n')[1]?.match(/^ .*/gm);
+  expect(lines).toEqual(
+    Array.from({ length: 4 }, () => expect.stringMatching(/# TODO: .*or \{ empty: /) as string),
+  );
+  expect(text).toMatch(/\.\/media: .*or \{ project: /);
+});
+
+/** Runs `init` for a host script in a project of its own, without `--stack` or `--compose`. */
+async function inClone(script: string, compose: object = {}, files: Readonly<Record<string, string>> = {}) {
+  const folder = `${crypto.randomUUID()}/shop`;
+  for (const [name, text] of Object.entries(files)) await write(`${folder}/${name}`, text);
+  const job = [await write(`${folder}/job.sh`, script)];
+  const stack = await write(`${folder}/compose.yml`, {
+    services: { db: DB },
+    volumes: { db: {} },
+    ...compose,
+  });
+  await execa('git', ['init', '--quiet'], { cwd: join(home, folder) });
+  const { file } = await initDrill([stack], { project: join(home, folder), job });
+  const drill = parse(await readText(file)) as Readonly<Record<string, unknown>>;
+  BackupDrill.parse(drill);
+  return drill;
+}
+
+test.for([
+  ['docker compose exec -T db pg_dump', { compose: '../compose.yml' }],
+  ['docker compose -p live exec -T db pg_dump', { compose: { live: '../compose.yml' } }],
+  ['docker compose stop; docker run -v live_db:/v alpine tar c /v', { compose: { live: '../compose.yml' } }],
+  ['docker exec live-db-1 pg_dump', { compose: { live: '../compose.yml' } }],
+  ['docker exec $(docker ps -qf name=shop_db) pg_dump', { stack: { shop: '../compose.yml' } }],
+  [
+    'docker service scale live_db=0; docker run -v live_db:/v alpine tar c /v',
+    { stack: { live: '../compose.yml' } },
+  ],
+] as const)('deploys as the job expects, if it calls %s', async ([command, subject]) => {
+  expect(await inClone(`${command} >/mnt/nas/db.sql`)).toMatchObject(subject);
+});
+
+const DUMPS = 'docker compose exec -T db pg_dump >/mnt/nas/db.sql';
+const withDb = (more: object) => ({ services: { db: { ...DB, ...more } } });
+const USES_BOTH = withDb({ environment: { POSTGRES_USER: '${NAME}', POSTGRES_PASSWORD: '${PASSWORD}' } });
+
+test.for<[string, object, Record<string, string>, object, string?]>([
+  [
+    'the example of .env, with a password where it has none',
+    USES_BOTH,
+    { '.env.example': 'NAME=shop\nPASSWORD=\nSMTP_PASSWORD=\nZONE=<yours>' },
+    { 'env-files': { '../.env': ['../.env.example', { PASSWORD: 'only-for-tests', ZONE: 'TODO-value' }] } },
+  ],
+  [
+    'the example in place of a file that git ignores',
+    USES_BOTH,
+    { '.gitignore': '.env', '.env': 'NAME=a\nPASSWORD=real', 'sample.env': 'PASSWORD=example' },
+    { 'env-files': { '../.env': '../sample.env' }, env: { NAME: 'TODO-value' } },
+  ],
+  ['nothing for a file that git has', USES_BOTH, { '.env': 'NAME=a\nPASSWORD=b', '.env.example': '' }, {}],
+  [
+    'a question for an env_file without an example, and none for an optional one',
+    withDb({ env_file: ['db.env', { path: 'local.env', required: false }] }),
+    { '.env.example': 'NAME=shop' },
+    { 'env-files': { '../db.env': 'TODO-file' } },
+  ],
+  [
+    'a question if Compose refuses the example',
+    withDb({ env_file: '.env', ports: ['${PORT}:5432'] }),
+    { '.env.example': 'PORT=your port' },
+    { 'env-files': { '../.env': 'TODO-file' }, env: { PORT: 'TODO-value' } },
+  ],
+  [
+    'the example of the file that the job gives to Compose',
+    USES_BOTH,
+    { '.env.live.dist': 'NAME=shop\nPASSWORD=example' },
+    { 'env-files': { '../.env.live': '../.env.live.dist' }, env: '../.env.live' },
+    DUMPS.replace('exec', '--env-file .env.live exec'),
+  ],
+  [
+    'a test value for the file of a secret',
+    { ...withDb({ secrets: ['db_password'] }), secrets: { db_password: { file: 'secrets/db' } } },
+    {},
+    { secrets: { db_password: { value: 'only-for-tests' } } },
+  ],
+  [
+    'a question for each variable, whatever type Compose wants it to have',
+    {
+      name: '${PROJECT:?}',
+      services: {
+        db: { ...DB, ports: ['${PORT:?}:5432'], stop_grace_period: '${WAIT:?}', volumes: ['${DATA}:/data'] },
+      },
+    },
+    {},
+    { env: { PROJECT: 'TODO-value', PORT: 'TODO-value', WAIT: 'TODO-value', DATA: 'TODO-value' } },
+  ],
+])('proposes %s', async ([, compose, files, expected, script = DUMPS]) => {
+  const { env, secrets, 'env-files': envFiles } = await inClone(script, compose, files);
+  expect({ env, secrets, 'env-files': envFiles }).toEqual(expected);
 });
 
 test('asks what copies a backup away that stays in a local volume', async () => {

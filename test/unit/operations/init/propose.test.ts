@@ -228,8 +228,8 @@ test('says what it needs for a data store with a tool of its own, and for a shar
   const { todos } = await proposeDrill(stack, { files: ['shop.yml'], envFile: undefined });
   expect(todos.map(({ where, what }) => `${where}: ${what}`)).toEqual([
     expect.stringContaining('from:'),
-    'restore.mongo: path of the backup that mongodump wrote. To restore a copy of the live files of mongo instead, replace this line with `mdb: { files: /var/lib/docker/volumes/shop_mdb/_data }`',
-    'restore.nfs: its path in the backup: it is on a share (nfs)',
+    'restore.mongo: path of the backup that mongodump wrote; or { empty: <why> } if mongo needs no backup. To restore a copy of the live files of mongo instead, replace this line with `mdb: { files: /var/lib/docker/volumes/shop_mdb/_data }`',
+    'restore.nfs: its path in the backup: it is on a share (nfs); or { empty: <why> } if it needs no backup',
     expect.stringContaining('expect:'),
   ]);
 });

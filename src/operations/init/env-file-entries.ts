@@ -1,0 +1,98 @@
+// Proposes test values for the env files that a fresh clone lacks: from the project's example of each, such as `.env.example`.
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { parseEnvFile, readEnvText } from '../../support/env-file/env-file.ts';
+import { isIgnored } from '../../support/git-ignore.ts';
+import { readTextSync } from '../../support/read-text.ts';
+import type { StackFacts, TestFile } from '../../project/compose/facts.ts';
+import { writeTestEnvFile } from '../../project/compose/test-files.ts';
+import type { Entry } from './drill-text.ts';
+import { isPassword, TEST_PASSWORD } from './job/test-values.ts';
+
+export interface ProposedEnvFile {
+  readonly path: string;
+  /** Undefined if the project has none that Docker accepts. */
+  readonly example: string | undefined;
+  /** For the variables that the example leaves to its reader. */
+  readonly values: Readonly<Record<string, string>>;
+}
+
+const wordsOf = (name: string): string[] => name.toLowerCase().match(/[a-z\d]+/g) ?? [];
+const EXAMPLE = /^(?:example|sample|template|dist)$/;
+
+/** Returns the examples beside a file. Its own has the same words in its name, as `.env.sample` and `example.env` have for `.env`. */
+function findExamples(path: string): { readonly own: string | undefined; readonly others: string[] } {
+  const keyOf = (words: readonly string[]): string =>
+    words
+      .filter((one) => !EXAMPLE.test(one))
+      .toSorted()
+      .join(' ');
+  const names = existsSync(dirname(path)) ? readdirSync(dirname(path)).toSorted() : [];
+  const others = names
+    .filter((name) => wordsOf(name).includes('env') && wordsOf(name).some((word) => EXAMPLE.test(word)))
+    .map((name) => join(dirname(path), name));
+  const own = others.find(
+    (one) => one !== path && keyOf(wordsOf(basename(one))) === keyOf(wordsOf(basename(path))),
+  );
+  return { own, others };
+}
+
+/**
+ * @param files.required those without which the services can't start
+ * @param files.optional those that get test values only if there is an example
+ * @param options.isForJob a backup job drill also replaces the files that only this machine has, if there is an example
+ */
+export async function proposeEnvFiles(
+  { required, optional }: Readonly<Record<'required' | 'optional', readonly string[]>>,
+  { isForJob }: { readonly isForJob: boolean },
+): Promise<ProposedEnvFile[]> {
+  const proposed: ProposedEnvFile[] = [];
+  for (const path of new Set([...required, ...optional])) {
+    const example = wordsOf(basename(path)).includes('env') ? findExamples(path).own : undefined;
+    if (example === undefined && !required.includes(path)) continue;
+    if (!existsSync(path) || (isForJob && example !== undefined && (await isIgnored(path))))
+      proposed.push({ path, example, values: {} });
+  }
+  return proposed;
+}
+
+/**
+ * Adds values where the example has none: `NAME=<yours>`, and an empty password that the stack uses. Any other
+ * empty value may be meant that way.
+ */
+export async function fillBlanks(
+  file: ProposedEnvFile,
+  { files, services }: StackFacts,
+): Promise<ProposedEnvFile> {
+  if (file.example === undefined) return file;
+  const written = files.map((one) => readTextSync(one)).join('\n');
+  const isUsed = (name: string): boolean =>
+    new RegExp(String.raw`\$\{?${RegExp.escape(name)}\b(?!:-)`).test(written) ||
+    services.some(({ database, environment }) => database !== undefined && name in environment);
+  const example = parseEnvFile(await readEnvText(file.example), file.example, { dialect: 'literal' });
+  const values = Object.entries(example).flatMap(([name, value]) =>
+    /^<.*>/.test(value) || (value === '' && isPassword(name) && isUsed(name))
+      ? [[name, isPassword(name) ? TEST_PASSWORD : 'TODO-value'] as const]
+      : [],
+  );
+  return { ...file, values: Object.fromEntries(values) };
+}
+
+export const writeProposed = (files: readonly ProposedEnvFile[], isOfProject: boolean): Promise<TestFile[]> =>
+  Promise.all(
+    files.map(({ path, example = {}, values }) => writeTestEnvFile(path, [example, values], { isOfProject })),
+  );
+
+/** Returns the lines of `env-files`. @param base directory of the drill file */
+export const toEnvFileEntries = (files: readonly ProposedEnvFile[], base: string): Entry[] =>
+  files.map(({ path, example, values }) => {
+    const name = relative(base, path);
+    if (example === undefined) {
+      const others = findExamples(path).others.map((one) => relative(base, one));
+      const todo = `a committed file with test values${others.length > 0 ? `, such as ${others.join(' or ')}` : ''}; or { NAME: value }; or {} if the services need none`;
+      return { name, value: 'TODO-file', todo };
+    }
+    const file = relative(base, example);
+    const todo = Object.values(values).includes('TODO-value') ? `a test value: ${file} has none` : undefined;
+    return { name, value: Object.keys(values).length === 0 ? file : [file, values], todo };
+  });
