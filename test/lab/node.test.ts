@@ -95,11 +95,11 @@ test('mounts volumes only by name where a path may not reach them, and removes a
     // As a swarm's state is restored and backed up.
     const { root } = siteManager(other, empty);
     const tar = pack();
-    tar.entry({ name: 'state', type: 'directory' });
-    tar.entry({ name: 'state/key' }, 'restored');
+    tar.entry({ name: 'swarm', type: 'directory' });
+    tar.entry({ name: 'swarm/key' }, 'restored');
     tar.finalize();
-    await root.unpack('state', Readable.from(tar));
-    expect((await root.readFiles('state')).map(({ bytes }) => String(bytes))).toEqual(['restored']);
+    await root.unpack('swarm', Readable.from(tar));
+    expect((await root.readFiles('swarm')).map(({ bytes }) => String(bytes))).toEqual(['restored']);
     expect(await (await empty.start()).exec(['cat', '/var/lib/docker/note'])).toContain('kept');
   }
   expect(Object.values(await findLabelled(engine, `${RUN_LABEL}=${run}`)).flat()).toEqual([]);
