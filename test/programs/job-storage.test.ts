@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterEach, expect, test, vi } from 'vitest';
 import { serviceWithReach } from '../../src/pipeline/deploy/reach.ts';
 import { BackupDrill } from '../../src/project/drill-file/definition.ts';
-import { collectStore } from '../../src/pipeline/backup/storage/collect.ts';
+import { collectStore, requireReaders } from '../../src/pipeline/backup/storage/collect.ts';
 import type { InDirectory } from '../../src/pipeline/backup/storage/directories.ts';
 import {
   type PlannedStore,
@@ -144,6 +144,17 @@ test('drops a symlink that would lead borg to files of this machine', needs('GNU
   const { stores } = await plan({ borg: '/mnt/nas' });
   await collectStore(stores[0] as PlannedStore, home, { from: [inDirectory('linked')], seenAs: [] });
   expect(await readdir(join(home, '1-borg'))).toEqual(['config']);
+});
+
+test.for([
+  [{ directory: '/mnt/nas' }, 'bsdtar 3.5.3', 'GNU tar is required'],
+  [{ borg: '/mnt/nas' }, 'GNU tar', 'from: borg is needed'],
+  [{ restic: '/mnt/nas', env: '../test.env' }, 'GNU tar', 'from: restic is needed'],
+] as const)('names what this machine lacks for %j before the job runs', async ([from, tar, reason]) => {
+  const { stores } = await plan(from);
+  await chmod(await write(`${tar}/tar`, `#!/bin/sh\necho ${tar}\n`), 0o755);
+  vi.stubEnv('PATH', join(home, tar));
+  await expect(requireReaders(stores)).rejects.toThrow(reason);
 });
 
 test('empty storage is a finding', needs('GNU tar'), async () => {

@@ -11,6 +11,7 @@ import { once } from '../../support/once.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { pointToJobOutput } from '../../model/job-output.ts';
 import { describeConditions } from '../../pipeline/plan/conditions.ts';
+import { requireReaders } from '../../pipeline/backup/storage/collect.ts';
 import { describeExternalValues, readExternalValues } from '../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
@@ -185,7 +186,8 @@ const toNotice = ({ name, reason, line }: SkippedFailure): CheckedNeed => ({
   isNotice: true,
 });
 
-async function checkJobNeeds({ read }: JobDrill): Promise<CheckedNeed[]> {
+async function checkJobNeeds({ read, storage }: JobDrill): Promise<CheckedNeed[]> {
+  await requireReaders(storage.stores);
   const { drill, stacks, base, file } = read;
   const readValues = async (): Promise<string> =>
     describeExternalValues((await readExternalValues(stacks, { ...drill, base })).length);

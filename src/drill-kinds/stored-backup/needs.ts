@@ -29,6 +29,7 @@ import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { isFromBackup, type Target } from '../../project/drill-file/targets.ts';
 import type { FoundBackup } from '../../restorer/found-backup.ts';
 import { openDecrypted } from '../../sources/archives/decrypt.ts';
+import { gnuTar } from '../../sources/gnu-tar.ts';
 import type { StoredItem } from '../../sources/store.ts';
 import { NEWEST_FILE } from '../../sources/wording.ts';
 import { formatAge } from '../../support/clock.ts';
@@ -60,6 +61,8 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
       const { item } = one;
       found.push(one);
       await requireDump(one);
+      // A plain directory is listed without tar, but restored with it.
+      if (target.kind === 'files' && item.kind === 'directory' && 'directory' in target.from) gnuTar();
       return [describeItem(item, options), ...describePartOf(one)].join('; ');
     }),
   );

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 import { type Aspect, FILE_ATTRIBUTES } from '../../../model/aspect.ts';
 import { findEscapingLink } from '../../../sources/escaping-link.ts';
 import { AS_THEY_WERE, gnuTar } from '../../../sources/gnu-tar.ts';
-import { linesOf } from '../../../sources/tool.ts';
+import { askTool, linesOf } from '../../../sources/tool.ts';
 import { finding } from '../../../support/errors.ts';
 import { runProgram } from '../../../support/program/command.ts';
 import { commandLine } from '../../../support/program/shell.ts';
@@ -32,6 +32,22 @@ interface CollectOptions {
   /** What `from` lacks already. */
   readonly dropped?: readonly Aspect[];
   readonly isRoot?: boolean;
+}
+
+const READERS: Readonly<Record<string, { readonly args: readonly string[]; readonly debian: string }>> = {
+  restic: { args: ['version'], debian: 'restic' },
+  borg: { args: ['--version'], debian: 'borgbackup' },
+};
+
+/** Checks that this machine has the programs that copy and read what the job stores. @throws DrillError `usage` */
+export async function requireReaders(stores: readonly PlannedStore[]): Promise<void> {
+  gnuTar();
+  for (const { field: program, where } of stores) {
+    const reader = READERS[program];
+    if (!reader) continue;
+    const install = `Install ${program} on this machine: \`apt-get install ${reader.debian}\` on Debian and Ubuntu.`;
+    await askTool({ program, install, store: where, env: {}, cwd: '/' }, reader.args);
+  }
 }
 
 /** @throws DrillError `nothing-stored`, a finding */
