@@ -32,6 +32,8 @@ export interface Database {
   readonly isToldByData?: true;
   /** Returns the mount path that the service's image no longer accepts, if it has one. */
   readonly findMovedMount?: (service: Described) => MovedMount | undefined;
+  /** Set if its server refuses some kernels. The lab's need not be production's. */
+  readonly kernels?: KernelLimit;
   /** What is in the name or the command of a service that dumps it. */
   readonly dumpedBy?: RegExp;
   /** The tools that back it up while it runs, if a copy of its files does not. A `DataStore` has `writtenBy` instead. */
@@ -69,6 +71,15 @@ export interface Database {
 export interface MovedMount {
   readonly from: string;
   readonly to: string;
+}
+
+export interface KernelLimit {
+  /** What the server logs before it exits. */
+  readonly refusal: RegExp;
+  /** Returns the variables with which it starts on any kernel. */
+  variables(service: Described): Variables;
+  /** For a server that did not get them. */
+  readonly advice: string;
 }
 
 /** The digest of each value, by the digest of its key. */

@@ -12,7 +12,7 @@ import {
 } from './all.ts';
 import type { DataStore } from './data-store.ts';
 import type { Database, EmbeddedDatabase } from './database.ts';
-import type { Described } from './described.ts';
+import type { Described, Variables } from './described.ts';
 import type { SqlServer } from './sql-server.ts';
 import { guarded } from './guarded-server.ts';
 
@@ -144,3 +144,17 @@ export const embeddedDatabaseAt = (path: string): EmbeddedDatabase | undefined =
 /** Whether the dumps that this field names are of a database without a server. */
 export const isWithoutServer = (field: DumpField): boolean =>
   EMBEDDED_DATABASES.some(({ kind }) => kind === field);
+
+/** Returns the variables that the lab sets so that the service's server starts on its kernel, and their sentence for the report. */
+export function kernelSettingsOf(
+  service: Described & Told,
+): { variables: Variables; difference: string } | undefined {
+  const { name, kernels } = databaseOfKind(service.database) ?? {};
+  const variables = kernels?.variables(service);
+  return (
+    variables && {
+      variables,
+      difference: `runs with another ${Object.keys(variables).join(', ')}, without which ${name} refuses some kernels`,
+    }
+  );
+}

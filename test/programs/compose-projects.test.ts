@@ -228,6 +228,15 @@ test.for([
   expect(JSON.stringify(config)).not.toContain('sda');
 });
 
+test('the lab lets MongoDB start on any kernel', async () => {
+  await write({ [FILE]: "services: { db: { image: 'mongo:8', environment: [TZ=UTC] } }" });
+  const project = await readComposeProject(join(home, FILE), {});
+  const { config } = adaptProject(project, { node: { processors: 2, subnets: [] }, leftOut: new Set() });
+  expect(config).toMatchObject({
+    services: { db: { environment: { TZ: 'UTC', GLIBC_TUNABLES: 'glibc.pthread.rseq=1' } } },
+  });
+});
+
 test('a rehearsal with Postgres 18 mounts the data where that image expects it', async () => {
   await write({
     [FILE]: "services: { db: { image: 'postgres:17', volumes: ['./db:/var/lib/postgresql/data'] } }",

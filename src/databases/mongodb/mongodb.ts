@@ -131,6 +131,12 @@ const ARCHIVES = called(
 /** The server also counts `fsyncLock` as `fsync`. */
 const LOCKS = typedCommand(inShell('print(String(admin.serverStatus().metrics.commands.fsync.total));'));
 
+/**
+ * Version 8 exits on Linux 6.19 and some later kernels if its allocator has per-CPU caches. It has none if glibc takes rseq, which the official
+ * image turns off. The last value of a tunable counts. https://github.com/docker-library/mongo/issues/765
+ */
+const WITH_RSEQ = 'glibc.pthread.rseq=1';
+
 export const MONGODB = {
   name: 'MongoDB',
   kind: 'mongo',
@@ -139,6 +145,13 @@ export const MONGODB = {
   programs: { servers: /\bmongod\b/, clients: /mongosh?/, dumpers: /mongodump/ },
   data: /^(?:\/data\/(?:config)?db|\/bitnami\/mongodb)\/?$/,
   isToldByData: true,
+  kernels: {
+    refusal: /MongoDB cannot start: Linux kernel/,
+    variables: ({ environment }) => ({
+      GLIBC_TUNABLES: [environment['GLIBC_TUNABLES'], WITH_RSEQ].filter(Boolean).join(':'),
+    }),
+    advice: `Set GLIBC_TUNABLES=${WITH_RSEQ} in the service's environment, or use an engine with another kernel.`,
+  },
   dumpedBy: /mongo/,
   findBackups: (files, services) => [
     ...ARCHIVES(files, services),

@@ -1,5 +1,6 @@
 // What a drill changes in a stack. One more compose file is merged over the user's own; what a compose file
 // can't take away is changed in the deployed services. Each difference from the user's own swarm is reported.
+import { kernelSettingsOf } from '../../databases/recognise.ts';
 import type { ServiceSpec, TaskSpec } from '../../lab/engine/api.ts';
 import type { ObjectFacts, ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
 import { isPerTask } from '../../project/mounts/data.ts';
@@ -62,11 +63,14 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
       requirements.push(...requiredBy('service', name, [manual('the CSI plugin of its cluster volumes')]));
     }
     const mounted = ofCluster.map(({ source, target }) => (source === '' ? target : `${source}:${target}`));
+    const forKernel = isLeftOut ? undefined : kernelSettingsOf(service);
+    if (forKernel) differences.push(`${name}: ${forKernel.difference}`);
     services[name] = {
       // `docker save` loses digests; the right image was found before.
       ...((image.includes('@') || service.replaces !== undefined) && { image: image.split('@')[0] }),
       // In the short form: the long one needs a newer version of the file format.
       ...(mounted.length > 0 && { volumes: mounted }),
+      ...(forKernel && { environment: forKernel.variables }),
       ...(startsEmpty && { deploy: { replicas: 0 } }),
     };
   }

@@ -1,8 +1,8 @@
 // Waits until services run. One that keeps crashing says why in its own log, and ends the wait early.
-import { SQL_SERVERS } from '../../databases/all.ts';
+import { DATABASES, SQL_SERVERS } from '../../databases/all.ts';
 import { DEFAULT_LIMIT } from '../../drill/rto.ts';
 import { monotonic, type Seconds, seconds } from '../../support/clock.ts';
-import { DrillError, finding, reworded } from '../../support/errors.ts';
+import { DrillError, finding, labFailure, reworded } from '../../support/errors.ts';
 import { type Answer, waitUntil, type WaitOptions } from '../../support/poll.ts';
 import { scaled } from '../../support/timeout-scale.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
@@ -102,6 +102,13 @@ export async function findCrash(
     const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing ?? '') ?? (isLooping ? [ENDS_AGAIN] : []);
     if (ended === undefined || !lives.lastEnded) continue;
     const { reason, output } = await readLastWords(lives.lastEnded, name, ended);
+    const refusing = DATABASES.find(({ kernels }) => kernels?.refusal.test(output));
+    if (refusing)
+      return labFailure(`${refusing.name} refuses the kernel of the engine's machine (service ${name})`, {
+        code: 'service-crashes',
+        output,
+        hint: refusing.kernels?.advice,
+      });
     const health =
       missing?.includes('unhealthy') && !reason.startsWith('unhealthy') ? ', and its health check fails' : '';
     return finding(`${reason}${health}`, { code: 'service-crashes', output });

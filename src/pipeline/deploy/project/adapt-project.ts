@@ -1,5 +1,6 @@
 // What a drill changes in a project: only what the lab doesn't have, or must not touch. Each difference from the user's machine is reported.
 import { describeTestFiles } from '../../../project/compose/test-files.ts';
+import { kernelSettingsOf } from '../../../databases/recognise.ts';
 import { describeIgnored, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { type Fields, fieldsOf, listOf, textOf } from '../../../project/compose/raw.ts';
 import { rehearsedTarget } from '../../../project/drill-file/other-images.ts';
@@ -66,7 +67,11 @@ export function adaptProject(
     }
     const added = addedVolumes?.get(service.fullName) ?? new Map<string, string>();
     for (const volume of added.keys()) volumes[volume] = { name: volume, external: true };
-    const alone = withoutAbsent(fieldsOf(written), service.name, { running, report });
+    const alone = forKernel(
+      withoutAbsent(fieldsOf(written), service.name, { running, report }),
+      service,
+      report,
+    );
     requirements.push(...requiredBy('service', service.name, externalAddressesOf(alone, stack)));
     const portable = withoutMachine(withoutAddresses(alone, readdressed), node, report);
     const isAllowed = allowed.includes(service.name) || allowed.includes(service.fullName);
@@ -126,6 +131,13 @@ function asDeployed(fields: Fields, service: ServiceFacts, added: ReadonlyMap<st
     // Compose has read it, and newer versions keep its name.
     label_file: undefined,
   };
+}
+
+function forKernel(fields: Fields, service: ServiceFacts, report: ReportChange): Fields {
+  const settings = kernelSettingsOf(service);
+  if (!settings) return fields;
+  report(settings.difference);
+  return { ...fields, environment: { ...fieldsOf(fields.environment), ...settings.variables } };
 }
 
 interface Others {

@@ -38,6 +38,19 @@ test('changes nothing where everything fits', async () => {
   });
 });
 
+test.for([
+  ['', 'glibc.pthread.rseq=1'],
+  ['GLIBC_TUNABLES: glibc.pthread.rseq=0', 'glibc.pthread.rseq=0:glibc.pthread.rseq=1'],
+])('lets MongoDB start on any kernel, with the variables {%s}', async ([own, GLIBC_TUNABLES]) => {
+  const { overlay, differences } = await adapt(
+    `services: { db: { image: 'mongo:8', environment: { ${own} } } }`,
+  );
+  expect(overlay.services).toEqual({ db: { environment: { GLIBC_TUNABLES } } });
+  expect(differences).toEqual([
+    'db: runs with another GLIBC_TUNABLES, without which MongoDB refuses some kernels',
+  ]);
+});
+
 test('takes away what only production has, and says so', async () => {
   const { edits, differences } = await adapt(`
 services:

@@ -71,6 +71,15 @@ describe('a service that does not run', () => {
     );
   });
 
+  test('is no finding when MongoDB refuses the kernel', async () => {
+    const log =
+      '{"s":"F","c":"CONTROL","id":12257600,"msg":"MongoDB cannot start: Linux kernel versions 6.19 and newer"}';
+    await expect(awaitRunning(swarmWith(CRASH, [log]).swarm, [web], quick)).rejects.toMatchObject({
+      blame: 'lab',
+      hint: expect.stringContaining('GLIBC_TUNABLES=glibc.pthread.rseq=1') as string,
+    });
+  });
+
   test('says so when its health check ends it', async () => {
     const { swarm } = swarmWith(
       'shop_web runs 0 of 1 tasks (ready, and an earlier task failed: dockerexec: unhealthy container)',
