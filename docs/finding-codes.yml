@@ -1470,6 +1470,11 @@ live-copy:
       tools: "`pg_dump` or `pg_basebackup`"
     text: the backup of db is a copy of the files of a running Postgres server, so a restore works only by luck
     advice: Back it up with `pg_dump` or `pg_basebackup`, or stop the server while the job copies its files
+loop-has-no-exit-code:
+  - params:
+      services:
+        - backup
+    text: the loop in backup has no exit code, so the drill did not test whether anybody learns of a failed backup
 manager-count-wrong:
   - params:
       expected: 3

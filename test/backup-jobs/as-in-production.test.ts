@@ -80,7 +80,6 @@ curl -fsS --data-raw done "http://kuma.example:3001/api/push/${SECRET}?status=up
       const environment = backup ? {} : { SHOP: '${SHOP:?set it in .env}' };
       const web = { ...image, command: 'sleep infinity', environment, volumes: ['data:/data'] };
       await write(`${name}.yml`, {
-        ...(kind === 'compose' && { name: 'shop' }),
         services: { web, ...(backup && { backup }) },
         volumes: { data: {} },
       });

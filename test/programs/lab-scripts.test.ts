@@ -3,8 +3,9 @@ import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { needs } from '../support/needs.ts';
+import { ROOT } from '../support/program.ts';
 
 const ISOLATED = needs('root', 'unshare');
 const NAMESPACES = ['--mount', '--net', '--pid', '--fork', '--kill-child'];
@@ -33,4 +34,20 @@ test.for([
 ] as const)('an engine that runs %s, on a kernel with IPVS', ISOLATED, async ([, ids, features]) => {
   const kernel = `mkdir /proc/net /proc/self; touch /proc/net/ip_vs; echo '${ids}' >/proc/self/uid_map`;
   expect(await runScript('kernel.sh', { ip: 'exit 1' }, kernel)).toBe(features);
+});
+
+test.for([
+  ['60', true],
+  ['86400s', true],
+  ['1m', true],
+  ['0.5h', true],
+  ['1d', true],
+  ['0.01', false],
+  ['0.001m', false],
+  ['0h', false],
+] as const)("a loop's `sleep %s` waits for the next night: %s", needs('Linux'), async ([time, waits]) => {
+  const sleeping = execa('sh', [join(ROOT, 'src/pipeline/backup/job/sleep.sh'), time]);
+  const file = `/dev/shm/.swarm-drill-sleep.${sleeping.pid}`;
+  if (waits) await vi.waitFor(() => rm(file), 10_000);
+  expect((await sleeping).exitCode).toBe(0);
 });

@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { usage } from '../../../support/errors.ts';
 import { readTextSync } from '../../../support/read-text.ts';
 import { allNamed } from '../../../project/compose/by-name.ts';
-import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { readFile } from '../../../project/sidecars/container.ts';
 import { containerOf } from '../../../project/sidecars/of-stacks.ts';
@@ -134,7 +134,11 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
     return isWithin(local, project) ? local : undefined;
   };
   const start = findStartFolder(text, foldersUpTo(dirname(file), project)) ?? dirname(file);
-  const calls = listCalls(text, start, { values: { 0: file }, include: (path) => readIfText(here(path)) });
+  const include = (path: string): string | undefined => {
+    const local = here(path);
+    return readIfText(local && hereOf(stack, local));
+  };
+  const calls = listCalls(text, start, { values: { 0: file }, include });
   const secrets = found.others.filter((path) => isSecretPath(path) && !path.startsWith('/run/secrets/'));
   const place = [
     ...placed.map(([path, from]) => [path, relative(base, from) || '.']),

@@ -14,6 +14,7 @@ import { proposeRestore } from '../restore-entries.ts';
 import { findJobStep, type JobStep } from './find-job.ts';
 import { readJobSources, type Store } from './job-sources.ts';
 import { isInside, placeLocation } from './locations.ts';
+import { findPings } from './pings.ts';
 import { isPassword, proposePassword, proposeValues, TEST_PASSWORD } from './test-values.ts';
 
 interface JobOptions extends ProposeOptions {
@@ -63,6 +64,12 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
   const entries = steps.map(({ entry }) => entry);
   if (entries[0] && entries.length === 1) text.add({ ...entries[0], name: 'backup' });
   else text.addAll('backup', entries);
+  const pings = findPings(
+    steps.flatMap(({ calls }) => calls),
+    stack,
+  );
+  if (pings.length > 0)
+    text.add({ name: 'pings', value: pings, comment: 'the lab answers these hosts with 200' });
   text.add({
     name: 'from',
     value: { ...sources.from, ...(password.envFile !== undefined && { env: password.envFile }) },

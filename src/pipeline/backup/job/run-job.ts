@@ -146,5 +146,11 @@ function scriptContextOf(drill: BackupDrill, stacks: readonly StackFacts[], base
   const envFiles = [drill.env, ...sources.map(({ source }) => 'env' in source && source.env)]
     .flat()
     .filter((one) => typeof one === 'string');
-  return { base, storage: nodePathsOf(sources), envFiles: envFiles.map((file) => resolvePath(base, file)) };
+  const isNamed = typeof drill.compose === 'object' && !Array.isArray(drill.compose) && stacks.length === 1;
+  return {
+    base,
+    projectName: isNamed ? stacks[0]?.name : undefined,
+    storage: nodePathsOf(sources),
+    envFiles: envFiles.map((file) => resolvePath(base, file)),
+  };
 }

@@ -33,6 +33,8 @@ export interface ScriptContext {
   readonly storage: readonly string[];
   /** Env files that the drill names, and git may ignore. */
   readonly envFiles: readonly string[];
+  /** Set if the drill gives its only project a name, as production's directory would. */
+  readonly projectName: string | undefined;
 }
 
 export interface PlannedScript extends ScriptContext {
@@ -112,7 +114,7 @@ export async function runScript(session: Session, script: PlannedScript, output:
   const { fields, argv, directory } = script;
   const container: ManagerContainer = {
     program: 'unattended.py',
-    settings: { argv, arguments: fields.arguments ?? [], variables: variablesOf(session) },
+    settings: { argv, arguments: fields.arguments ?? [], variables: variablesOf(session, script) },
     packages: fields.packages,
     paths: await copyToManager(session, script),
     reach: session.reach ?? NO_SERVERS,
@@ -136,9 +138,11 @@ export async function runScript(session: Session, script: PlannedScript, output:
 const LACKS_ARGUMENTS =
   "The script reads `$1`. If production passes it arguments, add them under `backup` in the drill file: `arguments: [daily]`. Otherwise, read the job's output in the report, and fix the cause.";
 
-/** These would point the script at another engine than the lab's. */
-const variablesOf = ({ env }: Session): Session['env'] =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('DOCKER_')));
+/** Docker's own would point the script at another engine than the lab's. */
+const variablesOf = ({ env }: Session, { projectName }: ScriptContext): Session['env'] => ({
+  ...Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('DOCKER_'))),
+  ...(projectName !== undefined && { COMPOSE_PROJECT_NAME: projectName }),
+});
 
 /** @returns the paths of the node that the script has to see */
 async function copyToManager(
@@ -176,6 +180,7 @@ async function copyToManager(
     ...(root === undefined ? [] : [root]),
     file.path,
     ...named,
+    ...stacks.flatMap(({ testFiles = [] }) => testFiles.map(({ path }) => path)),
     ...storage,
     ...inUse,
     ...Object.keys(fields.place),

@@ -127,6 +127,15 @@ test.for([
   expect(text).not.toContain('hidden');
 });
 
+test('lists the hosts that the job pings, without their secret, a container or an upload', async () => {
+  const { drill, text } = await onHost(`
+    URL=https://hc-ping.com/hidden
+    curl -fsS "$URL/start"; wget -qO- 'http://kuma.example:3001/api/push/hidden?status=up'; curl "$URL"
+    curl http://web/health; curl http://127.0.0.1:8080/; curl -T /srv/db.sql https://dav.example/`);
+  expect(drill['pings']).toEqual(['hc-ping.com', 'kuma.example:3001']);
+  expect(text).not.toContain('hidden');
+});
+
 test('reads the script of a sidecar that the host calls', async () => {
   const host = await write('nightly.sh', 'docker exec shop_backup /job.sh');
   const { drill } = await propose('pg_dump >/out/db.sql; cp -a /data/uploads /out', { backup: SIDECAR }, [
