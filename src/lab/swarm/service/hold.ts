@@ -2,6 +2,7 @@
 import type { ServiceSpec, TaskInspection } from '../../engine/api.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { waitUntil } from '../../../support/poll.ts';
+import { withSignal } from '../../../support/trace.ts';
 import { editService } from './edit-service.ts';
 
 /** A service starts only on a node with this label, which is set when its data is there. */
@@ -52,6 +53,15 @@ export async function editAtOnce(
   const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
   const atOnce = isJob ? undefined : { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' };
   await editService(engine, Name, (spec) => ({ ...edit(spec), UpdateConfig: atOnce }));
+  // Also after Ctrl-C: a retry would take this policy for the user's own.
+  await using _policy = {
+    async [Symbol.asyncDispose]() {
+      if (!isJob)
+        await withSignal(new AbortController().signal, () =>
+          editService(engine, Name, (spec) => ({ ...spec, UpdateConfig })),
+        );
+    },
+  };
   const { Spec } = await engine.services.inspect(Name);
   await waitUntil(`the tasks of ${Name}`, async () => {
     const old = (await engine.tasks.list({ service: [Name] })).filter(
@@ -62,5 +72,4 @@ export async function editAtOnce(
       ? { done: true }
       : { notYet: `${old.length} are not replaced yet` };
   });
-  if (!isJob) await editService(engine, Name, (spec) => ({ ...spec, UpdateConfig }));
 }
