@@ -77,9 +77,9 @@ test('mounts volumes only by name where a path may not reach them, and removes a
     await using own = new Scope();
     const { volumes: _, dataRoot: __, ...elsewhere } = lab;
     const other = await Site.open({ lab: elsewhere, run, drill: 'node', scope: own });
-    const lost = await other.startNode({ name: 'worker-1', role: 'worker', hasDataDisk: true });
     const limitedDisk = { part: 'swarm', bytes: 2e8 } as const;
-    const empty = await other.createEmptyNode({ name: 'worker-2', role: 'worker', limitedDisk });
+    const lost = await other.startNode({ name: 'worker-1', role: 'worker', hasDataDisk: true, limitedDisk });
+    const empty = await other.createEmptyNode({ name: 'worker-2', role: 'worker' });
     for (const name of (await findLabelled(engine, `${RUN_LABEL}=${run}`)).containers) {
       const { Mounts } = await docker.getContainer(name).inspect();
       expect(Mounts.filter(({ Type, Source }) => Type === 'bind' && Source !== lab.layers)).toEqual([]);
