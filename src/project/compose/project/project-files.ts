@@ -123,10 +123,12 @@ const pathsIn = ({ file }: WrittenFile, entries: readonly unknown[]): string[] =
  * @param env the values of the drill file
  */
 export async function findReferencedFiles(files: readonly string[], env: Values): Promise<string[]> {
-  const paths = await resolvePaths(await readWritten(files), env, (one) => [
-    ...referencedBy(one),
-    ...envEntriesOf(one),
-  ]);
+  // The paths in a merged file start at the first file.
+  const [first = ''] = files;
+  const written = (await readWritten(files)).map((one) =>
+    files.includes(one.file) ? { ...one, file: first } : one,
+  );
+  const paths = await resolvePaths(written, env, (one) => [...referencedBy(one), ...envEntriesOf(one)]);
   return paths.filter(existsSync);
 }
 
