@@ -25,9 +25,12 @@ const withCron = (before: string) =>
   sidecar([
     'sh',
     '-ec',
-    `${before}; mkdir -p /etc/cron.d /var/spool/cron/crontabs; echo '0 3 * * * root sh /save.sh >/proc/1/fd/1 2>&1' >/etc/cron.d/save; cron -f`,
+    `${before}; mkdir -p /etc/cron.d /var/spool/cron/crontabs; echo '0 3 * * * root sh /save.sh >>/var/log/save.log 2>&1' >/etc/cron.d/save; cron -f`,
   ]);
 const loop = (round: string) => sidecar(['sh', '-ec', `while :; do sleep 0.1; ${round}; sleep 24h; done`]);
+
+/** As Debian's wget, it reads no variable. */
+const PING = `import ssl, urllib.request as web; web.urlopen("https://monitor.example/", context=ssl.create_default_context(cafile="/etc/ssl/certs/ca-certificates.crt"))`;
 
 const CRON = { backup: { in: 'backup', cron: '/save.sh' }, nights: 1 };
 const DRILLS = {
@@ -45,7 +48,11 @@ const DRILLS = {
     undefined,
     { backup: { run: '../host.sh' }, env: { SHOP: 'made-up' }, nights: 1 },
   ],
-  loop: ['stack', loop('sh /save.sh'), { backup: { in: 'backup' } }],
+  loop: [
+    'stack',
+    loop(`sh /save.sh; python3 -c '${PING}'`),
+    { backup: { in: 'backup' }, pings: ['monitor.example'], disaster: ['total-loss', 'noticed-late'] },
+  ],
   'loop-that-fails': [
     'compose',
     { ...loop('sh /save.sh; test ! -e /data/order || cat /missing'), restart: 'always' },
@@ -121,6 +128,10 @@ curl -fsS --data-raw done "http://kuma.example:3001/api/push/${SECRET}?status=up
       );
     expect(text).not.toContain(SECRET);
     expect(printed).toContain('pings: [monitor.example]');
+  });
+
+  test('that loops keeps its earlier backup on a later night', () => {
+    expect(printed).toMatch(/^recovered: loop\.noticed-late/m);
   });
 
   test('that loops is said to have no exit code', () => {

@@ -9,6 +9,7 @@ import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
 import { provideSleep } from '../../pipeline/backup/job/loop.ts';
 import type { Ping } from '../../pipeline/backup/job/pings.ts';
+import { withSystemTrust } from '../../pipeline/restore/runbook/servers/reach.ts';
 import { putFoldersOnDisk } from '../../pipeline/deploy/folders-on-disk.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';
 import { addedVolumes } from '../../project/drill-file/targets.ts';
@@ -53,7 +54,9 @@ export async function deploySeeded(
   await putFoldersOnDisk(plain);
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });
-  const session = { ...plain, reach: await provideSleep(swarm, storage.reach, drill.job.loops) };
+  const { services, loops } = drill.job;
+  const reach = withSystemTrust(drill.storage.pings.length > 0 ? services : [], storage.reach);
+  const session = { ...plain, reach: await provideSleep(swarm, reach, loops) };
   const { started, ...app } = await (shared
     ? seedOnce({ drill, session, storage, shared })
     : startAndSeed(drill, session));

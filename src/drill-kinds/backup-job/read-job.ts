@@ -6,8 +6,7 @@ import { sha256 } from '../../support/sha256.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { BackupDrill } from '../../project/drill-file/definition.ts';
 import { isInParts, type Target } from '../../project/drill-file/targets.ts';
-import { jobServicesOf } from '../../project/drill-file/job-fields.ts';
-import { findService, usersOf } from '../../project/mounts/lookup.ts';
+import { usersOf } from '../../project/mounts/lookup.ts';
 import { isWithin, type ProjectPath } from '../../project/mounts/project.ts';
 import { readDrill, type ReadDrill } from '../../pipeline/plan/read-drill.ts';
 import { listExternalValues } from '../../pipeline/deploy/externals.ts';
@@ -60,9 +59,6 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
   const mounts = listDataMounts({ ...read, ofProject }, declarations);
   const job = await planJob(written, stacks, base);
   const layout = findLayout(read, Object.keys(written.restore), mounts);
-  const jobServices = jobServicesOf(written.backup).map(
-    (name) => findService(name, stacks, 'backup.in').fullName,
-  );
   return {
     read,
     storage,
@@ -72,7 +68,11 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
     ofProject,
     declarations,
     layout,
-    placement: findPlacement(read, layout.mounts, jobServices),
+    placement: findPlacement(
+      read,
+      layout.mounts,
+      job.services.map(({ fullName }) => fullName),
+    ),
   };
 }
 

@@ -1,4 +1,5 @@
 // What people need before they start a recovery. It names keys and secrets, and never has their values.
+import { testFilesOf } from '../../project/compose/test-files.ts';
 import type { MachineNeeds } from '../../drill/conditions.ts';
 import { describeNode, isPinned } from '../../drill-kinds/backup-job/recovery/node-names.ts';
 import { listExternalValues } from '../../pipeline/deploy/externals.ts';
@@ -33,7 +34,7 @@ export function listNeeds({ failures, stored }: Project, { stores, machine, last
   const lines = (field: 'contacts' | 'keys'): string =>
     [...new Set(written.flatMap((one) => one[field] ?? []))].join('; ');
   const forecast = last?.stored?.restoreForecast?.requirements ?? [];
-  const withTestValues = stacks.flatMap(({ testFiles = [] }) => testFiles.map(({ path }) => path));
+  const withTestValues = testFilesOf(stacks).map(({ path }) => path);
   const needs = {
     Contacts: lines('contacts'),
     Backup: list(stores.map(({ title }) => title)),

@@ -1,6 +1,7 @@
 // What a container needs to reach the lab's storage servers under production's names. engine.py adds the same to containers that a script starts.
 import type { TaskSpec } from '../../lab/engine/api.ts';
 import { asSettings } from '../../support/program/typed-command.ts';
+import type { ServiceFacts } from '../../project/compose/facts.ts';
 import { type Fields, fieldsOf, isFields, listOf, textOf } from '../../project/compose/raw.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 
@@ -19,6 +20,21 @@ export interface Reach {
 }
 
 export const NO_SERVERS: Reach = { hosts: {}, files: {}, env: {} };
+
+/** Gives further files to these services. */
+export const withFilesFor = (
+  services: readonly ServiceFacts[],
+  files: Reach['files'],
+  reach: Reach,
+): Reach => ({
+  ...reach,
+  filesOf: {
+    ...reach.filesOf,
+    ...Object.fromEntries(
+      services.map(({ fullName }) => [fullName, { ...reach.filesOf?.[fullName], ...files }]),
+    ),
+  },
+});
 
 /** Returns what one service gets; undefined if that is nothing. @param service its full name */
 export function reachOf(service: string, reach: Reach | undefined): Reach | undefined {

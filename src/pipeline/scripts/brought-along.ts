@@ -7,6 +7,7 @@ import { resolvePath } from '../../sources/tool.ts';
 import { usage } from '../../support/errors.ts';
 import { systemReason } from '../../support/system-error.ts';
 import { isWithin, readProject } from '../../project/mounts/project.ts';
+import { orTestFile, testFilesOf } from '../../project/compose/test-files.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import { readValue } from '../deploy/externals.ts';
 import { type HostFile, listFiles } from '../deploy/host-files.ts';
@@ -43,9 +44,9 @@ export async function readBroughtAlong(
   },
 ): Promise<BroughtAlong> {
   // A script may source an env file, and so does its `docker compose`.
-  const files: HostFile[] = stacks
-    .flatMap(({ testFiles = [] }) => testFiles)
-    .flatMap(({ path, here, field }) => (field === 'env-files' ? { path, from: here } : []));
+  const files: HostFile[] = testFilesOf(stacks).flatMap(({ path, here, field }) =>
+    field === 'env-files' ? { path, from: here } : [],
+  );
   const values: Record<string, Buffer> = {};
   // No new manager has them. From a store, it gets what `restore` names: the newest backup.
   const unwanted = await Promise.all(
@@ -57,7 +58,7 @@ export async function readBroughtAlong(
   for (const [path, from] of Object.entries(place).sort(([a], [b]) => a.length - b.length)) {
     const where = fieldPath(`${field}.place`, path);
     if (typeof from === 'string') {
-      const real = await realpath(resolvePath(base, from)).catch((error: unknown) => {
+      const real = await realpath(orTestFile(stacks, resolvePath(base, from))).catch((error: unknown) => {
         throw usage(`${where}: ${from}: ${systemReason(error)}`, 'Correct the path.');
       });
       files.push(...(await listPlaced(path, real, stacks, unwanted.flat())));
@@ -148,9 +149,9 @@ async function listPlaced(
     clone: undefined,
     except: live,
   });
-  const withTestValues = stacks
-    .flatMap(({ testFiles = [] }) => testFiles)
-    .flatMap(({ path: file, here }) => (isWithin(file, real) ? { path: asPlaced(file), from: here } : []));
+  const withTestValues = testFilesOf(stacks).flatMap(({ path: file, here }) =>
+    isWithin(file, real) ? { path: asPlaced(file), from: here } : [],
+  );
   const isKept = (file: HostFile): boolean => !withTestValues.some((one) => one.path === file.path);
   return [...[...all, ...committed].filter(isKept), ...withTestValues];
 }

@@ -60,6 +60,13 @@ export const withTestFiles = (stack: StackFacts, files: readonly TestFile[]): St
         problems: stack.problems.filter(({ missingFile }) => !files.some(({ path }) => path === missingFile)),
       };
 
+export const testFilesOf = (stacks: readonly StackFacts[]): TestFile[] =>
+  stacks.flatMap(({ testFiles = [] }) => testFiles);
+
+/** Returns the file with the test values for this path; the path itself if it has none. */
+export const orTestFile = (stacks: readonly StackFacts[], path: string): string =>
+  testFilesOf(stacks).find((one) => one.path === path)?.here ?? path;
+
 /** Returns their paths from the directory of the compose file. */
 export const listTestFiles = ({ testFiles = [], files: [first = '/'] }: StackFacts): string[] =>
   testFiles.map(({ path }) => relative(dirname(first), path));

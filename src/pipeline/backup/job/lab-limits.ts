@@ -5,6 +5,10 @@ import { findLackingImage, findLackingProgram, findUnreached } from '../../scrip
 
 const MAIL = /\b(?:mailx?|s-nail|mutt|sendmail|[ms]smtp): .*(?:not found|cannot|can't|could not)/i;
 
+/** A monitor may be a container of another project, or have only an address. */
+const OF_CURL =
+  /curl: \(\d+\) (?:Could not resolve host: (?<name>[\w-]+)|Failed to connect to (?<address>(?!127\.)[\d.]+ port \d+)|Resolving timed out)/;
+
 interface Limit {
   readonly reason: string;
   readonly hint: string;
@@ -22,10 +26,10 @@ export function blameLab(error: unknown, hasScript: boolean): unknown {
 
 /** The lab ends a loop's sleep, but can't move its clock. */
 export const blameLoop = (error: unknown, [loop]: readonly ServiceFacts[]): unknown =>
-  loop && isFinding(error) && error.code === 'nothing-stored'
+  loop && isFinding(error) && ['nothing-stored', 'not-in-store'].includes(error.code)
     ? labFailure(`${error.message}, but the loop in ${loop.name} may wait for a time of day`, {
         code: 'job-needs-more',
-        hint: `If it does, set \`backup.command\` in the drill file to the command that it runs then. ${error.hint}`,
+        hint: `If it does, set \`backup.command\` in the drill file to the command that it runs then. ${error.hint ?? ''}`,
       })
     : error;
 
@@ -35,7 +39,9 @@ function limitOfNetwork(said: string): Limit | undefined {
       reason: 'the lab cannot send mail',
       hint: "Turn the mail off with a variable under `env` in the drill file, or add `|| true` to the job's line that sends it.",
     };
-  const unreached = findUnreached(said);
+  const ofCurl = OF_CURL.exec(said)?.groups;
+  const unreached =
+    findUnreached(said) ?? (ofCurl && { host: ofCurl['name'] ?? ofCurl['address']?.replace(' port ', ':') });
   return (
     unreached && {
       reason: `the lab cannot reach ${unreached.host ?? 'other hosts'}`,

@@ -12,7 +12,7 @@ import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { usage } from '../../../support/errors.ts';
 import { type Answer, waitUntil } from '../../../support/poll.ts';
 import { copyFiles } from '../../deploy/host-files.ts';
-import type { Reach } from '../../deploy/reach.ts';
+import { type Reach, withFilesFor } from '../../deploy/reach.ts';
 import type { Session } from '../../deploy/session.ts';
 import { awaitTasks, followLog, type Log, LONGEST_WAIT } from './tasks.ts';
 import type { JobOutput } from './output.ts';
@@ -30,11 +30,7 @@ export async function provideSleep(
   if (loops.length === 0) return reach;
   const text = readFileSync(join(import.meta.dirname, 'sleep.sh'), 'utf8');
   await Promise.all(nodes.map((node) => copyFiles(node, [{ path: ON_NODE, from: '', text, mode: 0o755 }])));
-  return {
-    ...reach,
-    texts: { ...reach.texts, [ON_NODE]: text },
-    filesOf: Object.fromEntries(loops.map(({ fullName }) => [fullName, IN_CONTAINER])),
-  };
+  return withFilesFor(loops, IN_CONTAINER, { ...reach, texts: { ...reach.texts, [ON_NODE]: text } });
 }
 
 const SLEEPS = '/dev/shm/.swarm-drill-sleep.*';

@@ -13,7 +13,7 @@ import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts
 import { listFiles } from '../../deploy/host-files.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
-import type { JobStep } from '../../../project/drill-file/job-fields.ts';
+import { jobServicesOf, type JobStep } from '../../../project/drill-file/job-fields.ts';
 import { findService } from '../../../project/mounts/lookup.ts';
 import { locateSources, nodePathsOf } from '../storage/locations.ts';
 import { registerEnvFiles } from './env-values.ts';
@@ -27,6 +27,8 @@ export interface PlannedJob {
   /** What the job needs besides the images of the services. */
   readonly images: readonly (ImageRecipe | NamedImage)[];
   readonly steps: readonly PlannedStep[];
+  /** Those in which a step runs. */
+  readonly services: readonly ServiceFacts[];
   /** The services that loop and sleep. Their rounds have no exit code. */
   readonly loops: readonly ServiceFacts[];
 }
@@ -57,7 +59,7 @@ export async function planJob(
   for (const fields of [written.backup ?? []].flat()) {
     const { timeout = scaled(DEFAULT_TIMEOUT) } = fields;
     if ('run' in fields) {
-      const script = await planScript(fields, context);
+      const script = await planScript(fields, stacks, context);
       images.push(managerWith(fields.packages), ...[fields.pulls].flat().map((name) => ({ name, archives })));
       steps.push({
         title: `the backup job ${basename(fields.run)}`,
@@ -73,7 +75,8 @@ export async function planJob(
       });
     }
   }
-  return { images, steps, loops: steps.flatMap(({ loop }) => loop ?? []) };
+  const services = jobServicesOf(written.backup).map((name) => findJobService(name, written, stacks));
+  return { images, steps, services, loops: steps.flatMap(({ loop }) => loop ?? []) };
 }
 
 function planIn(
@@ -97,15 +100,18 @@ export async function runJob(session: Session, { steps }: PlannedJob): Promise<v
 /** Waits until the loops sleep for the first time. @throws as `runJob` */
 export async function awaitLoops(session: Session, { steps }: PlannedJob): Promise<void> {
   await registerProjectSecrets(session);
-  for (const { loop: service, ...one } of steps)
-    if (service)
-      await step(`wait until ${service.name} sleeps`, () =>
-        runStep(session, {
-          ...one,
-          loop: service,
-          run: (_, output) => awaitFirstSleep({ session, service, output }),
-        }),
-      );
+  for (const { title, timeout, loop: service } of steps) {
+    if (!service) continue;
+    const wait = (): Promise<void> => awaitFirstSleep({ session, service, output: new JobOutput(title) });
+    const timedOut = labFailure(
+      `the service ${service.name} did not call \`sleep\` for a minute or more within ${timeout} s`,
+      {
+        code: 'backup-job-not-run',
+        hint: 'If it has no loop that calls `sleep` by that name, set `cron` or `command` under `backup` in the drill file. If a round takes longer, raise `timeout`.',
+      },
+    );
+    await step(`wait until ${service.name} sleeps`, () => orTimedOut(timeout, wait, timedOut));
+  }
 }
 
 const registerProjectSecrets = async ({ ofProject = [] }: Session): Promise<void> =>
@@ -116,17 +122,11 @@ async function runStep(session: Session, { title, timeout, run, loop }: PlannedS
   const timedOut = new Error(`timed out after ${timeout} s`);
   await orTimedOut(timeout, () => run(session, output), timedOut).catch((error: unknown) => {
     if (error !== timedOut) throw error;
-    if (loop)
-      throw labFailure(
-        `the service ${loop.name} did not call \`sleep\` for a minute or more within ${timeout} s`,
-        {
-          code: 'backup-job-not-run',
-          hint: 'If it has no loop that calls `sleep` by that name, set `cron` or `command` under `backup` in the drill file. If a round takes longer, raise `timeout`.',
-        },
-      );
     throw output.failure(
       timedOut.message,
-      'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. For a service that loops and sleeps, remove `command`.',
+      loop
+        ? "Read in the job's output what it waits for, or raise `timeout` under `backup` in the drill file."
+        : 'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. For a service that loops and sleeps, remove `command`.',
     );
   });
 }

@@ -11,6 +11,8 @@ import type { Node } from '../../../lab/swarm/node/node.ts';
 import { copyFiles, type HostFile } from '../../deploy/host-files.ts';
 import { NO_SERVERS } from '../../deploy/reach.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
+import type { StackFacts } from '../../../project/compose/facts.ts';
+import { orTestFile, testFilesOf } from '../../../project/compose/test-files.ts';
 import type { JobStep } from '../../../project/drill-file/job-fields.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
@@ -48,7 +50,11 @@ export interface PlannedScript extends ScriptContext {
 }
 
 /** @throws DrillError `usage` for a file that is missing */
-export async function planScript(fields: ScriptFields, context: ScriptContext): Promise<PlannedScript> {
+export async function planScript(
+  fields: ScriptFields,
+  stacks: readonly StackFacts[],
+  context: ScriptContext,
+): Promise<PlannedScript> {
   const { base, storage } = context;
   const from = resolvePath(base, fields.run);
   const text = await readFile(from, 'utf8').catch((error: unknown) => {
@@ -63,7 +69,7 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
         `${where}: this entry would copy existing backups from ${placed} on this machine into the lab`,
         'Remove the entry from `backup.place` in the drill file. In the lab, the backup job must start with empty backup storage.',
       );
-    if (!existsSync(resolvePath(base, placed)))
+    if (!existsSync(orTestFile(stacks, resolvePath(base, placed))))
       throw usage(
         `${where}: the local path ${placed} does not exist`,
         'Correct the local path in this entry of `backup.place`. A relative path starts at the directory of the drill file.',
@@ -180,7 +186,7 @@ async function copyToManager(
     ...(root === undefined ? [] : [root]),
     file.path,
     ...named,
-    ...stacks.flatMap(({ testFiles = [] }) => testFiles.map(({ path }) => path)),
+    ...testFilesOf(stacks).map(({ path }) => path),
     ...storage,
     ...inUse,
     ...Object.keys(fields.place),

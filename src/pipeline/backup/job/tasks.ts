@@ -65,25 +65,24 @@ export async function followLog({ node, id }: ServiceTask, part: 'new' | 'whole'
 
 interface RunOptions extends Omit<ExecOptions, 'input'> {
   readonly input?: string;
-  /** Whether the log of the container belongs to the output. A crontab usually sends it there. */
-  readonly addsLog?: boolean;
+  /** Returns what the command has printed elsewhere. */
+  readonly readRest?: (exitCode: number) => Promise<string>;
 }
 
 /** @throws DrillError `backup-job-failed`, a finding */
 export const runInTask = (
   task: ServiceTask,
   argv: readonly string[],
-  { input, addsLog, ...options }: RunOptions,
+  { input, readRest, ...options }: RunOptions,
   output: JobOutput,
 ): Promise<void> =>
   retryUnstarted(async () => {
     const { node, id } = task;
-    const log = addsLog ? await followLog(task) : undefined;
     const running = await node.engine.containers.startProcess(id, argv, options);
     const [exitCode] = await Promise.all([
       output.follow(node.name, running),
       sendInput(running, input || undefined),
     ]);
-    if (log) output.add(await log.read());
+    if (readRest) output.add(await readRest(exitCode));
     output.requireSuccess(exitCode);
   });

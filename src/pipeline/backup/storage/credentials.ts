@@ -6,6 +6,7 @@ import { usage } from '../../../support/errors.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
 import { secretsIn } from '../../../support/redaction/passwords.ts';
 import { hereOf, type StackFacts } from '../../../project/compose/facts.ts';
+import { orTestFile } from '../../../project/compose/test-files.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -35,7 +36,7 @@ export async function requireOwnValues(
   base: string,
 ): Promise<void> {
   for (const file of [env].flat())
-    if (typeof file === 'string') await readOwnValues(hereOf(stacks[0] ?? {}, resolvePath(base, file)));
+    if (typeof file === 'string') await readOwnValues(orTestFile(stacks, resolvePath(base, file)));
   for (const stack of stacks) {
     const { project, envFiles } = stack;
     // Compose reads `.env` without this machine's variables. Only the values of secrets and configs are read by the drill.

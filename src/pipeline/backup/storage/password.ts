@@ -6,7 +6,8 @@ import { resolvePath } from '../../../sources/tool.ts';
 import { usage } from '../../../support/errors.ts';
 import { readText, readTextSync } from '../../../support/read-text.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
-import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { orTestFile } from '../../../project/compose/test-files.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { jobServicesOf } from '../../../project/drill-file/job-fields.ts';
 import { findService } from '../../../project/mounts/lookup.ts';
@@ -60,7 +61,7 @@ export async function readPassword(
 ): Promise<Pick<Collected, 'env' | 'files'>> {
   const { drill, stacks, env, base } = context;
   const file = 'env' in source && source.env !== undefined ? resolvePath(base, source.env) : undefined;
-  const ofSource = file === undefined ? {} : await readOwnValues(hereOf(stacks[0] ?? {}, file));
+  const ofSource = file === undefined ? {} : await readOwnValues(orTestFile(stacks, file));
   if (field !== 'restic' && field !== 'borg') return { env: {}, files: [] };
 
   const names = PASSWORD_VARIABLES[field];
@@ -76,7 +77,7 @@ export async function readPassword(
     ...services.map((service) => () => ({ values: service.environment, services: [service] })),
     ...placed
       .filter(([path]) => path.endsWith('.env'))
-      .map(([, one]) => async () => ({ values: await readOwnValues(one), services })),
+      .map(([, one]) => async () => ({ values: await readOwnValues(orTestFile(stacks, one)), services })),
     () => ({ values: env, directory: base, services }),
   ];
   for (const read of all) {
@@ -115,6 +116,10 @@ function findTestValue(
   context: Context,
 ): TestValue | undefined {
   const { drill, stacks, base } = context;
+  const inFile = (file: string): TestValue => {
+    const here = orTestFile(stacks, file);
+    return here === file ? { file } : { value: readTextSync(here) };
+  };
   const mounted = services.flatMap(({ objectMounts }) => objectMounts).find(({ target }) => target === path);
   const key = mounted?.source ?? (dirname(path) === '/run/secrets' ? basename(path) : undefined);
   if (key !== undefined) {
@@ -123,10 +128,7 @@ function findTestValue(
     for (const stack of [...stacks.filter(isOwn), ...stacks]) {
       const object = stack[kind].find(({ name }) => name === key);
       if (!object) continue;
-      if (object.file !== undefined) {
-        const here = hereOf(stack, object.file);
-        return here === object.file ? { file: here } : { value: readTextSync(here) };
-      }
+      if (object.file !== undefined) return inFile(object.file);
       const given = object.isExternal ? drill[kind]?.[object.fullName] : undefined;
       if (given && 'file' in given) return { file: resolvePath(base, given.file) };
       const value =
@@ -135,14 +137,14 @@ function findTestValue(
     }
   }
   const [, placed] = placedFilesOf(context).find(([one]) => one === path) ?? [];
-  if (placed !== undefined) return { file: placed };
+  if (placed !== undefined) return inFile(placed);
   const bound = services
     .flatMap(({ mounts }) => mounts)
     .find(
       ({ kind, source, target }) =>
         kind === 'bind' && isWithin(path, target) && isWithin(source, dirname(base)),
     );
-  if (bound) return { file: bound.source + path.slice(bound.target.length) };
+  if (bound) return inFile(bound.source + path.slice(bound.target.length));
   if (directory === undefined || (/^[/~]/.test(path) && !isWithin(path, directory))) return undefined;
-  return { file: resolvePath(directory, path) };
+  return inFile(resolvePath(directory, path));
 }

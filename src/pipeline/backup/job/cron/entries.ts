@@ -27,6 +27,9 @@ const isOfSystem = (path: string): boolean =>
   path === '/etc/crontab' || posix.dirname(path) === '/etc/cron.d';
 const OF_USERS = '/var/spool/cron/crontabs';
 
+/** Debian's cron and run-parts skip other files. */
+export const hasPlainName = (path: string): boolean => /^[\w-]+$/.test(posix.basename(path));
+
 /** Those of the system come first. */
 export const listCrontabs = (scheduler: Scheduler): Crontab[] =>
   [...scheduler.files]
@@ -43,7 +46,7 @@ function whyIgnored(scheduler: Scheduler, path: string, text: string): string | 
   if (kind === 'busybox' || !isOfSystem(path)) {
     if (!accountOf(scheduler, name)) return `the container has no user ${name}`;
     if (kind === 'cron' && directory !== OF_USERS) return `Debian's cron does not read ${directory}`;
-  } else if (kind === 'cron' && !/^[\w-]+$/.test(name))
+  } else if (kind === 'cron' && !hasPlainName(path))
     return "Debian's cron ignores a file with a dot or another special character in its name";
   return kind === 'cron' && !/(?:^|\n)[ \t]*(?:#.*)?$/.test(text)
     ? "Debian's cron ignores a crontab whose last entry does not end with a newline"

@@ -41,9 +41,10 @@ const LIST_PROCESSES = String.raw`for process in /proc/[0-9]*; do
   printf '\001%s\002' "$process"; cat "$process/status"; printf '\002'; cat "$process/cmdline"
 done 2>/dev/null; true`;
 
-/** Only its own user may read the variables of a process. */
+/** Only its own user may read the variables of a process. In the image `busybox`, `crond` is a hard link. */
 const READ_DAEMON = String.raw`process=$1; shift
-printf '\001%s\002%s\002' "$(readlink "$process/exe")" "$(readlink "$process/cwd")"; cat "$process/environ"
+exe=$(readlink "$process/exe"); [ ! "$process/exe" -ef /bin/busybox ] || exe=busybox
+printf '\001%s\002%s\002' "$exe" "$(readlink "$process/cwd")"; cat "$process/environ"
 cd "$process/cwd"
 for place; do
   for file in "$place" "$place"/*; do

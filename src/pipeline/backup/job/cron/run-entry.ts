@@ -1,15 +1,17 @@
 // Runs an entry of a sidecar's crontab now, as its cron daemon would at night.
+import { posix } from 'node:path';
 import type { ServiceTask } from '../../../../lab/containers/task.ts';
 import { execInContainer } from '../../../../lab/engine/process.ts';
+import { PERIODIC } from '../../../../project/sidecars/crontab.ts';
 import { minutes } from '../../../../support/clock.ts';
-import { finding, usage } from '../../../../support/errors.ts';
+import { type DrillError, finding, usage } from '../../../../support/errors.ts';
 import { waitUntil } from '../../../../support/poll.ts';
 import { commandLine } from '../../../../support/program/shell.ts';
 import { asSettings, RUN_LINE, typedCommand } from '../../../../support/program/typed-command.ts';
 import type { Session } from '../../../deploy/session.ts';
 import type { JobOutput } from '../output.ts';
-import { runInTask } from '../tasks.ts';
-import { type CronEntry, listCrontabs, listEntries } from './entries.ts';
+import { followLog, runInTask } from '../tasks.ts';
+import { type CronEntry, hasPlainName, listCrontabs, listEntries } from './entries.ts';
 import { readScheduler, type RunAs, type Scheduler } from './read-scheduler.ts';
 
 export interface CronStep {
@@ -26,8 +28,11 @@ export async function runCronEntry(
   { cron, command }: CronStep,
   output: JobOutput,
 ): Promise<void> {
-  const entry = selectEntry(await awaitScheduler(task), cron);
+  const scheduler = await awaitScheduler(task);
+  const entry = selectEntry(scheduler, cron);
   const line = typeof command === 'object' ? commandLine(command) : (command ?? entry.command);
+  if (scheduler.kind === 'cron' && PERIODIC.test(posix.dirname(line)) && !hasPlainName(line))
+    throw notScheduled(line, 'run-parts ignores a file with a dot or another special character in its name');
   const { Config } = await task.node.engine.containers.inspect(task.id);
   // A name without a value removes a variable of the container.
   const names = ['HOSTNAME', ...(Config.Env ?? []).map((setting) => setting.replace(/=.*/s, ''))];
@@ -35,7 +40,18 @@ export async function runCronEntry(
   const env = [...names.filter((name) => !Object.hasOwn(variables, name)), ...asSettings(variables)];
   // As with cron, a home directory that does not exist is no error.
   const argv = [entry.shell, '-c', `cd "$1" 2>/dev/null; shift; ${RUN_LINE}`, entry.shell, entry.directory];
-  await runInTask(task, argv, { user: entry.user, env, input: entry.input, addsLog: true }, output);
+  const readRest = await followOutput(task, line);
+  await runInTask(task, argv, { user: entry.user, env, input: entry.input, readRest }, output);
+}
+
+/** An entry sends its output to the log of the container, or to a file. */
+async function followOutput(task: ServiceTask, line: string): Promise<(exitCode: number) => Promise<string>> {
+  const log = await followLog(task);
+  const [, file] = /(?:&>>?|>>?(?=\s*\S+\s+2>&1))\s*(\/(?!dev\/|proc\/)[\w./-]+)(?:\s|$)/.exec(line) ?? [];
+  return async (exitCode) =>
+    exitCode !== 0 && file !== undefined
+      ? execInContainer(task.node.engine, task.id, ['tail', '-n', '50', file], { user: '0' }).catch(() => '')
+      : log.read();
 }
 
 /** An entrypoint may install packages before it starts cron. */
@@ -59,6 +75,8 @@ export function selectEntry(scheduler: Scheduler, part: string): CronEntry {
     .filter(({ ignored }) => ignored === undefined)
     .flatMap((one) => listEntries(scheduler, one))
     .filter(({ line }) => line.includes(part));
+  const exact = entries.find(({ command }) => command.trim() === part);
+  if (exact) return exact;
   // Many images install one file both in /etc/cron.d and with `crontab`.
   const [first] = entries;
   if (first && entries.some(({ line }) => line !== first.line))
@@ -74,9 +92,14 @@ export function selectEntry(scheduler: Scheduler, part: string): CronEntry {
       `backup.cron: no crontab of the running container has an entry that contains ${part}`,
       "Set `backup.cron` in the drill file to a part of the entry's command, such as the path of its script.",
     );
-  const reason = unread.ignored ?? 'the entry lacks its schedule, or a user that the container has';
-  throw finding(`cron never starts the backup job in ${unread.path}: ${reason}`, {
-    code: 'backup-job-not-scheduled',
-    hint: 'Correct the crontab, and check that production has recent backups.',
-  });
+  throw notScheduled(
+    unread.path,
+    unread.ignored ?? 'the entry lacks its schedule, or a user that the container has',
+  );
 }
+
+const notScheduled = (path: string, reason: string): DrillError =>
+  finding(`cron never starts the backup job in ${path}: ${reason}`, {
+    code: 'backup-job-not-scheduled',
+    hint: 'Correct that, and check that production has recent backups.',
+  });

@@ -3,7 +3,8 @@ import { isIP } from 'node:net';
 import type { Swarm } from '../../../../lab/swarm/swarm.ts';
 import { copyFiles } from '../../../deploy/host-files.ts';
 import type { OpenServer, Route } from './server.ts';
-import { NO_SERVERS, type Reach } from '../../../deploy/reach.ts';
+import { NO_SERVERS, type Reach, withFilesFor } from '../../../deploy/reach.ts';
+import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 
 /** In a container. */
 const CERTIFICATE = '/etc/swarm-drill.crt';
@@ -47,6 +48,14 @@ export async function reachServers(
     // Not AWS_CA_BUNDLE: rclone finds no credentials with it.
     env: certificate ? { SSL_CERT_FILE: CERTIFICATE, REQUESTS_CA_BUNDLE: CERTIFICATE } : {},
   };
+}
+
+/** For clients that read no variable, such as Debian's wget. Not for other services: they may rewrite that file when they start. */
+export function withSystemTrust(services: readonly ServiceFacts[], reach: Reach): Reach {
+  const onNode = reach.files[CERTIFICATE];
+  return onNode === undefined
+    ? reach
+    : withFilesFor(services, { '/etc/ssl/certs/ca-certificates.crt': onNode }, reach);
 }
 
 /** Names that lead to the same servers share an address: AWS has more than a hundred. */

@@ -14,6 +14,8 @@ test.for([
   ['curl: (6) Could not resolve host: hc-ping.com', 6, '`pings: [hc-ping.com]`'],
   ["wget: bad address 'kuma.example'", 1, '`pings: [kuma.example]`'],
   ['wget: unable to resolve host address ‘kuma.example’', 4, '`pings: [kuma.example]`'],
+  ['curl: (6) Could not resolve host: uptime-kuma', 6, '`pings: [uptime-kuma]`'],
+  ['curl: (7) Failed to connect to 192.0.2.7 port 3001 after 0 ms', 7, '`pings: [192.0.2.7:3001]`'],
   ['backup.sh: line 9: mail: command not found', 127, 'sends it'],
   ['backup.sh: line 9: jq: command not found', 127, '`packages`'],
   ["Unable to find image 'alpine:3' locally", 125, '`pulls: [alpine:3]`'],
