@@ -61,6 +61,8 @@ describe('a fresh clone without its env file and its secret', needs('root'), () 
     await put('compose.yml', { services: { db }, volumes: { db: {} }, secrets });
     await put('seed.sql', 'create table tickets as select generate_series(1, 20) as id;');
     await put('.env.example', 'POSTGRES_USER=clerk\nDATABASE=desk\n');
+    await put('package.json', '{}');
+    await put('drills/.gitkeep', '');
     await put('.gitignore', '.env\nsecrets/\n');
     await put(
       'backup.sh',
