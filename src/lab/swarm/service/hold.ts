@@ -1,8 +1,7 @@
 // Holds a service back until its data is restored, with a placement constraint that no node meets yet.
-import type { ServiceSpec, TaskInspection } from '../../engine/api.ts';
+import type { ServiceSpec } from '../../engine/api.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { waitUntil } from '../../../support/poll.ts';
-import { withSignal } from '../../../support/trace.ts';
 import { editService } from './edit-service.ts';
 
 /** A service starts only on a node with this label, which is set when its data is there. */
@@ -29,47 +28,22 @@ export function withHold(spec: ServiceSpec, isHeld: boolean): ServiceSpec {
   return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, Constraints } } };
 }
 
-export const holdService = (engine: Engine, service: ServiceSpec): Promise<void> =>
-  editAtOnce(
-    engine,
-    service,
-    (spec) => withHold(spec, true),
-    ({ Spec, Status }) =>
-      ['new', 'pending'].includes(Status.State) &&
-      !Spec.Placement?.Constraints?.includes(startConstraint(service.Name)),
-  );
-
-/**
- * Edits a service whose tasks can't start. A usual update replaces one task after the other, or starts the new one first. It would wait for
- * ever, and the old tasks would start when the service is released.
- * @param isOld whether a task has to be replaced
- */
-export async function editAtOnce(
-  engine: Engine,
-  { Name, UpdateConfig, Mode }: ServiceSpec,
-  edit: (spec: ServiceSpec) => ServiceSpec,
-  isOld: (task: TaskInspection, service: ServiceSpec) => boolean,
-): Promise<void> {
+/** An update replaces one task after the other, and would wait for ever for the first: the others would start without the constraint. */
+export async function holdService(engine: Engine, { Name, UpdateConfig, Mode }: ServiceSpec): Promise<void> {
   const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
   const atOnce = isJob ? undefined : { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' };
-  await editService(engine, Name, (spec) => ({ ...edit(spec), UpdateConfig: atOnce }));
-  // Also after Ctrl-C: a retry would take this policy for the user's own.
-  await using _policy = {
-    async [Symbol.asyncDispose]() {
-      if (!isJob)
-        await withSignal(new AbortController().signal, () =>
-          editService(engine, Name, (spec) => ({ ...spec, UpdateConfig })),
-        );
-    },
-  };
-  const { Spec } = await engine.services.inspect(Name);
+  await editService(engine, Name, (spec) => ({ ...withHold(spec, true), UpdateConfig: atOnce }));
   await waitUntil(`the tasks of ${Name}`, async () => {
-    const old = (await engine.tasks.list({ service: [Name] })).filter(
-      (task) => ['ready', 'running'].includes(task.DesiredState) && isOld(task, Spec),
+    const free = (await engine.tasks.list({ service: [Name] })).filter(
+      ({ DesiredState, Spec, Status }) =>
+        ['ready', 'running'].includes(DesiredState) &&
+        ['new', 'pending'].includes(Status.State) &&
+        !Spec.Placement?.Constraints?.includes(startConstraint(Name)),
     );
     // Swarm does not update the task of a global service on a paused node.
-    return old.length === 0 || Mode?.Global
+    return free.length === 0 || Mode?.Global
       ? { done: true }
-      : { notYet: `${old.length} are not replaced yet` };
+      : { notYet: `${free.length} are not held back yet` };
   });
+  if (!isJob) await editService(engine, Name, (spec) => ({ ...spec, UpdateConfig }));
 }
