@@ -96,7 +96,8 @@ test('seeds once for three failures, with a database, a bind mount on another no
 
 test('seeds each failure separately if the copy differs, and says why', async () => {
   const { output, verdicts, seeds, notes } = await drillProject('empties', webWith('rm -f /media/id'));
-  const reason = 'seeded separately, because the copy differs from the seeded application (media: id)';
+  const reason =
+    'seeded separately, because the copy differs from the seeded application (media: id; if that is meant, add `rewrites: [media/id]` to the drill)';
   // On the copy, the application would have had nothing left to destroy.
   expect(verdicts, output).toEqual(['not-recovered', 'not-recovered']);
   expect(seeds.size).toBe(2);

@@ -6,11 +6,8 @@ import { mkdir, mkdtemp, readdir, realpath, rm, stat, symlink, writeFile } from 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import {
-  createPrivateFolder,
-  removePrivateFolders,
-  sweepPrivateFolders,
-} from '../../../src/support/private-folder.ts';
+import { createPrivateFolder, sweepPrivateFolders } from '../../../src/support/private-folder.ts';
+import type * as Folders from '../../../src/support/private-folder.ts';
 import { removeFolder } from '../../../src/support/folder-keeper.ts';
 import { nameOfFolder } from '../../../src/support/private-places.ts';
 import { processesWith } from '../../support/processes.ts';
@@ -79,8 +76,14 @@ test('only its user may enter one, and it goes when it is disposed, also twice',
 });
 
 test('the folders that nobody disposed go before the program ends', async () => {
-  const folders = [await createPrivateFolder({ at: place }), await createPrivateFolder({ at: place })];
-  await removePrivateFolders();
+  // Other files of tests share this process, and still need their folders.
+  const url = new URL('../../../src/support/private-folder.ts?own', import.meta.url);
+  const own = (await import(url.href)) as typeof Folders;
+  const folders = [
+    await own.createPrivateFolder({ at: place }),
+    await own.createPrivateFolder({ at: place }),
+  ];
+  await own.removePrivateFolders();
   expect(folders.filter(({ path }) => existsSync(path))).toEqual([]);
 });
 

@@ -62,7 +62,7 @@ export async function findDifference(
     await compare(versions(), { skips: hasCounts ? [] : ['sequences'] }, rewrites.take);
     const suspects = differing.list() ?? rewrites.unclear.list();
     if (suspects)
-      return `${path}: ${listNames(suspects)}. If the application is meant to change that, add \`rewrites: [${suspects.paths.slice(0, 5).join(', ')}]\` to the drill`;
+      return `${path}: ${listNames(suspects)}; if that is meant, add \`rewrites: [${suspects.paths.slice(0, 5).join(', ')}]\` to the drill`;
   }
   return undefined;
 }

@@ -70,5 +70,8 @@ test.for<[string, Partial<Contents>, string | undefined, string[]?]>([
     seeded: await throughFile('seeded', SEEDED),
     copy: await toSnapshot({ ...SEEDED, ...changes }),
   };
-  expect(await findDifference(snapshots, data, rewrites)).toBe(expected);
+  const [difference, advice = ''] = (await findDifference(snapshots, data, rewrites))?.split('; ') ?? [];
+  expect(difference).toBe(expected);
+  const [, advised = ''] = /rewrites: \[(.*)\]/.exec(advice) ?? [];
+  if (expected) expect(await findDifference(snapshots, data, [advised])).toBeUndefined();
 });
