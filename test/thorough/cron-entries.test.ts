@@ -64,7 +64,9 @@ async function runBoth(
     const directory = `/proc/${pid}/root/run/seen`;
     const names = (await readdir(directory).catch(() => [])).filter((one) => !one.startsWith('.'));
     return Object.fromEntries(
-      await Promise.all(names.map(async (one) => [one, await readFile(join(directory, one), 'utf8')])),
+      await Promise.all(
+        names.map(async (one) => [one, await readFile(join(directory, one), 'utf8')] as const),
+      ),
     );
   };
   await expect.poll(async () => Object.keys(await readSeen()).sort(), { timeout: 100_000 }).toEqual(started);

@@ -8,7 +8,7 @@ import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
 import { provideSleep } from '../../pipeline/backup/job/loop.ts';
-import type { Ping } from '../../pipeline/backup/job/pings.ts';
+import type { Ping } from '../../pipeline/backup/storage/pings.ts';
 import { withSystemTrust } from '../../pipeline/restore/runbook/servers/reach.ts';
 import { putFoldersOnDisk } from '../../pipeline/deploy/folders-on-disk.ts';
 import type { Session } from '../../pipeline/deploy/session.ts';

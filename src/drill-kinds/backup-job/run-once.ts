@@ -1,6 +1,6 @@
 // Runs the team's job once, and reports its pings, and the calls that the lab's storage could not serve.
 import { blameLab } from '../../pipeline/backup/job/lab-limits.ts';
-import { describePings } from '../../pipeline/backup/job/pings.ts';
+import { describePings } from '../../pipeline/backup/storage/pings.ts';
 import { awaitLoops, runJob } from '../../pipeline/backup/job/run-job.ts';
 import { blameUnserved, describeNote } from '../../pipeline/backup/storage/s3-calls.ts';
 import type { BucketNote } from '../../pipeline/restore/runbook/servers/bucket-notes.ts';

@@ -13,7 +13,7 @@ import { reachServers } from '../../restore/runbook/servers/reach.ts';
 import { openServers } from '../../restore/runbook/servers/open-servers.ts';
 import type { ServerDirectory } from '../../restore/runbook/servers/server.ts';
 import type { Target } from '../../../project/drill-file/targets.ts';
-import { openMonitors, type Ping } from '../job/pings.ts';
+import { openMonitors, type Ping } from './pings.ts';
 import type { Interval } from './ageing/age.ts';
 import { type AgedStore, ageStore, isPartOf } from './ageing/age-store.ts';
 import { collectStore } from './collect.ts';

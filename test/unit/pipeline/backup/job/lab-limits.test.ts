@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { blameLab } from '../../../../../src/pipeline/backup/job/lab-limits.ts';
 import { JobOutput } from '../../../../../src/pipeline/backup/job/output.ts';
-import { showPing } from '../../../../../src/pipeline/backup/job/pings.ts';
+import { showPing } from '../../../../../src/pipeline/backup/storage/pings.ts';
 
 function fail(printed: string, exitCode: number, hasScript: boolean): unknown {
   const output = new JobOutput('the job');
