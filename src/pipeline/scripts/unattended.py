@@ -16,7 +16,9 @@ engine.serve("/run/docker.sock", settings["socket"], settings, lambda _service, 
 arguments = [path for word in settings["arguments"] for path in sorted(glob.glob(word)) or [word]]
 # A drill of a job uses no manifest, and the manual adds that command to jobs.
 stub = Path("/usr/local/bin/swarm-drill")
-stub.write_text('#!/bin/sh\n[ "$1" = manifest ] || { echo "swarm-drill: only its manifest command may be part of a drilled job" >&2; exit 127; }\n')
+stub.write_text("""#!/bin/sh
+[ "$1" = manifest ] || { echo "swarm-drill: only its manifest command may be part of a drilled job" >&2; exit 127; }
+""")
 stub.chmod(0o755)
 # The lab's own variables, such as PATH, stay.
 variables = {**settings["variables"], **os.environ}
