@@ -46,6 +46,10 @@ test('old cluster alive: the restore is refused until its managers are fenced, a
       const swarm = (await kept['state']?.restoreInto(site)) as Swarm;
       await recoveries.reconnectNodes(swarm, (survivors as Swarm).workers);
       await swarm.converged();
+      // An old manager that reaches the restored one may learn that it was removed, and step down.
+      const manager = await swarm.manager();
+      for (const { address } of old)
+        await manager.execInHelper({ shares: 'network', argv: ['ip', 'route', 'add', 'blackhole', address] });
       const back = await Promise.all(fenced.map((node) => node.start()));
       for (const node of back) await untilManaging(node);
       const pad = new Notes(swarm);
