@@ -120,7 +120,8 @@ for project in shop search; do docker compose --file /mnt/$project.yml up --deta
     });
     const set =
       "SELECT count(*) FROM mysql.general_log WHERE argument LIKE 'SET %parallel_read_threads = 1%'";
-    expect(await machine.root.ok(mysql(set))).toBe('1');
+    // The session that counts, and the one that watches it.
+    expect(await machine.root.ok(mysql(set))).toBe('2');
   });
 
   test("marks MongoDB's number as an estimate if there was no time to count", async () => {
