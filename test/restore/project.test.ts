@@ -64,10 +64,10 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
     expect(checked).toMatch(/pass .*orders[^]*Passed: the services run/);
     expect(await everything()).toBe(before);
 
-    // Postgres exits with code 0, as a finished job does.
-    await machine.ann.ok('docker stop shop-db-1');
+    // Postgres exits with code 0, and has no restart policy then, as a finished job.
+    await machine.ann.ok('docker update --restart no shop-db-1; docker stop shop-db-1');
     const stopped = await machine.ann.sh(`${RESTORE} --check-only`);
-    await machine.ann.ok('docker start shop-db-1');
+    await machine.ann.ok('docker update --restart always shop-db-1; docker start shop-db-1');
     expect(stopped).toMatchObject({
       exitCode: 1,
       said: expect.stringContaining('A check failed: db is stopped'),

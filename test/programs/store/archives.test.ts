@@ -113,6 +113,13 @@ test('does not take an archive of changes for a backup', async () => {
   expect(await pick('changes', '/backup', { at: '2024-12-19' })).toMatchObject({ kind: 'directory' });
 });
 
+test('takes a day for its end', async () => {
+  await stage.run({}, 'mkdir', 'days');
+  for (const name of ['shop-20241218T120000', 'shop-20241219T120000', 'shop-20241220T120000'])
+    await stage.run({}, 'cp', 'gz/backup-2024-12-20T03-00-00.tar.gz', `days/${name}.tar.gz`);
+  expect((await pick('days', '/backup', { at: '2024-12-19' })).pointName).toContain('20241219T');
+});
+
 test('keeps archives of several machines apart, and takes the rest of a name for a date', async () => {
   await stage.run({}, 'mkdir', 'two');
   for (const name of ['web1-20241219T030000', 'web1-20241220T030000', 'web2-20241220T030100'])

@@ -170,6 +170,8 @@ echo '{ services: { web: { secrets: [key] } }, secrets: { key: { file: secrets/k
     expect(await machine.root.ok(`${INVENTORY}; [ ! -e /srv/shop/key.txt ]`)).toBe(before);
 
     expect(await far.ann.ok('cd /srv/shop; stat --format="%U %a" .env secrets')).toBe('ann 600\nann 700');
+    // A container reads it by its numeric owner.
+    expect(await far.ann.ok('stat --format=%u /srv/shop/secrets/key')).toBe('0');
     expect(await far.ann.ok('cd /srv/shop; docker compose ps')).toContain('shop-web-1');
     expect(
       await far.ann.ok(
