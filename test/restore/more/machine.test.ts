@@ -90,5 +90,8 @@ describe('two projects from the backup alone', needs('root', 'restic'), () => {
     await ann.ok('cd /opt/stacks/shop; docker compose down; docker compose up --detach');
     expect(await ann.ok(`${answers} localhost:8080/shop.txt`)).toBe('a file of shop');
     expect(await ann.ok('docker exec shop-web-1 cat /run/secrets/key')).toBe('key of shop');
+    // A container reads the secret by its numeric owner, and Compose reads the others as the user.
+    expect(await ann.ok('docker exec shop-web-1 stat -c %u /run/secrets/key')).toBe('0');
+    expect(await ann.ok('stat --format=%U /opt/stacks/shop/.env')).toBe('ann');
   });
 });
