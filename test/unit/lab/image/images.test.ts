@@ -78,7 +78,7 @@ test("reports a build that failed in apt's words, without advice about the regis
     ['debian:trixie-slim'],
     {
       stream:
-        "\x1b[91mW: Failed to fetch http://deb.debian.org/debian/dists/trixie/InRelease  Temporary failure resolving 'deb.debian.org'\n\x1b[0m",
+        "\x1b[91mW: Failed to fetch http://mirror.example/debian/dists/trixie/InRelease  Temporary failure resolving 'mirror.example'\n\x1b[0m",
     },
     { stream: '\x1b[91mE: Unable to locate package restic\n\x1b[0m' },
     { errorDetail: { message: "The command '/bin/sh -c apt-get update' returned a non-zero code: 100" } },

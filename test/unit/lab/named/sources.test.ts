@@ -58,7 +58,8 @@ test('lists every image that is missing, in the words of the engine', async () =
   const denied = 'pull access denied for shop/web, repository does not exist or may require docker login';
   const limited = 'toomanyrequests: You have reached your pull rate limit';
   // As the containerd image store says it.
-  const noTag = 'failed to resolve reference "docker.io/shop/api:1": docker.io/shop/api:1: not found';
+  const noTag =
+    'failed to resolve reference "registry.example/shop/api:1": registry.example/shop/api:1: not found';
   const noPlatform = 'no match for platform in manifest: not found';
   await using server = await engineWith([], {
     'shop/api:1': noTag,
