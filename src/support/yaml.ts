@@ -247,5 +247,6 @@ export function yamlLine(entry: Readonly<Record<string, unknown>> | readonly [un
       if (place !== 'key' && /^:|[()]/.test(String(node.value))) node.type = 'QUOTE_DOUBLE';
     },
   });
-  return document.toString({ lineWidth: 0 }).trimEnd();
+  // The anchor of an alias may be in another line.
+  return document.toString({ lineWidth: 0, verifyAliasOrder: false }).trimEnd();
 }

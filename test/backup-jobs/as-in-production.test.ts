@@ -21,11 +21,11 @@ const sidecar = (command: readonly string[], more: object = {}) => ({
   volumes: ['data:/data:ro', '/mnt/nas:/backups', './cron:/usr/sbin/cron:ro', './save.sh:/save.sh:ro'],
   ...more,
 });
-const withCron = (before: string) =>
+const withCron = (before: string, job = 'sh /save.sh') =>
   sidecar([
     'sh',
     '-ec',
-    `${before}; mkdir -p /etc/cron.d /var/spool/cron/crontabs; echo '0 3 * * * root sh /save.sh >>/var/log/save.log 2>&1' >/etc/cron.d/save; cron -f`,
+    `${before}; mkdir -p /etc/cron.d /var/spool/cron/crontabs; echo '0 3 * * * root ${job} >>/var/log/save.log 2>&1' >/etc/cron.d/save; cron -f`,
   ]);
 const loop = (round: string) => sidecar(['sh', '-ec', `while :; do sleep 0.1; ${round}; sleep 24h; done`]);
 
@@ -60,6 +60,16 @@ const DRILLS = {
   ],
   cron: ['compose', withCron('printenv >/etc/environment'), CRON],
   'cron-without-variables': ['stack', withCron('true'), CRON],
+  'cron-that-hides-its-error': [
+    'compose',
+    withCron('echo old error >/var/log/save.log', 'sh -c "FROM=/nowhere sh /save.sh; true"'),
+    CRON,
+  ],
+  'cron-with-dotted-script': [
+    'compose',
+    withCron('true', 'run-parts /etc/cron.daily'),
+    { backup: { in: 'backup', cron: '/etc/cron.daily', command: '/etc/cron.daily/save.sh' }, nights: 1 },
+  ],
 } as const;
 
 describe('a job', needs('root', 'apt-get'), () => {
@@ -115,6 +125,8 @@ curl -fsS --data-raw done "http://kuma.example:3001/api/push/${SECRET}?status=up
     ['loop-that-fails', 'not-recovered', 'No such file'],
     ['cron', 'recovered', ''],
     ['cron-without-variables', 'not-recovered', 'FROM'],
+    ['cron-that-hides-its-error', 'not-recovered', ''],
+    ['cron-with-dotted-script', 'not-recovered', 'run-parts ignores a file with a dot'],
   ] as const)('%s is %s', ([name, verdict, reason]) => {
     expect(reports[name].verdict, printed).toBe(verdict);
     expect(reports[name].reason).toContain(reason);
@@ -128,6 +140,11 @@ curl -fsS --data-raw done "http://kuma.example:3001/api/push/${SECRET}?status=up
       );
     expect(text).not.toContain(SECRET);
     expect(printed).toContain('pings: [monitor.example]');
+  });
+
+  test('that exits with 0 shows the errors of this run from the log file of its cron entry', () => {
+    expect(printed).toMatch(/exited with code 0, but printed:\n +\| tar: \/nowhere: Cannot open/);
+    expect(printed).not.toContain('old error');
   });
 
   test('that loops keeps its earlier backup on a later night', () => {

@@ -71,7 +71,9 @@ export function chooseProfiles(
       about: 'env.COMPOSE_PROFILES',
       what: `the profiles that production starts, with commas: without one, no drill restores the data of ${services}`,
       placeholder: 'TODO-profiles',
-      otherwise: [{ value: NONE, inFile: 'remove the line if production starts none' }],
+      otherwise: [
+        { value: NONE, inFile: 'remove this line and their restore targets if production starts none' },
+      ],
       topic: TOPIC,
     },
     {

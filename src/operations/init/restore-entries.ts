@@ -21,6 +21,8 @@ import type { KeptPlace } from '../../project/mounts/kept.ts';
 export const dumpOf = (server: ServiceFacts, sources: Sources, choices: Choices): FoundDump | undefined =>
   sources.dumpOf(server, choices.answerTo(`restore.${server.name}.${server.database}`));
 
+const OR_SEVERAL = '{ <database>: <path>, … } if the server has several databases';
+
 const LIVE_FILES: Topic = {
   key: 'live files',
   what: 'databases whose own files are in the backup, while no dump is named after them',
@@ -79,7 +81,7 @@ export function proposeRestore(
             : []),
           { value: 'empty', note: STAYS_EMPTY, inFile: OR_EMPTY },
         ],
-        what: `path of the dump in the backup, with * for its date${why === undefined ? '' : `: ${why}`}`,
+        what: `path of the dump in the backup, with * for its date${why === undefined ? '' : `: ${why}`}${others.length > 1 ? `; or ${OR_SEVERAL}` : ''}`,
         placeholder: 'TODO-dump',
         topic: copied?.place && hasFilesOfServer(copied.place, sources) ? LIVE_FILES : undefined,
       },

@@ -14,10 +14,14 @@ export const foldersUpTo = (folder: string, top: string): string[] =>
   folder === top || !isWithin(folder, top) ? [folder] : [folder, ...foldersUpTo(dirname(folder), top)];
 
 /**
- * Returns the folder that has most of the relative paths that the runbook names, and the first of several.
+ * Returns the folder that has most of the relative paths that the runbook names, and of several the preferred or the first.
  * @param folders of this machine, beginning with that of the runbook
  */
-export function findStartFolder(script: string, folders: readonly string[]): string | undefined {
+export function findStartFolder(
+  script: string,
+  folders: readonly string[],
+  preferred?: string,
+): string | undefined {
   const calls = listCalls(script).filter(
     ({ program, outputs }) => !/^(?:echo|printf)$/.test(program) || outputs.length > 0,
   );
@@ -44,5 +48,6 @@ export function findStartFolder(script: string, folders: readonly string[]): str
     const has = (path: string): boolean => existsSync(join(folder, path));
     return named.filter(has).length + Number(composes && USUAL.some(has));
   });
-  return folders[scores.indexOf(Math.max(...scores))];
+  const best = folders.filter((_, index) => scores[index] === Math.max(...scores));
+  return best.find((one) => one === preferred) ?? best[0];
 }

@@ -52,6 +52,8 @@ function readCopy(words: readonly string[], context: string, workingDirectory: s
     const source = join(context, name);
     if (statSync(source, { throwIfNoEntry: false })?.isDirectory())
       return mountedFrom(source, target, readLocal);
+    if (posix.basename(target) === basename(name) && !destination.endsWith('/'))
+      return mountedFrom(source, target, readLocal);
     // Without a slash, only the base image says whether the destination is a directory.
     const targets = [
       posix.join(target, basename(name)),

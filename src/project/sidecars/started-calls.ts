@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import type { CompoundList, SyntaxNode } from 'unbash';
 import { commandLine } from '../../support/program/shell.ts';
-import { type Call, listCalls, scriptWordIn } from '../../support/shell/calls.ts';
+import { type Call, type CallOptions, listCalls } from '../../support/shell/calls.ts';
+import { scriptWordIn } from '../../support/shell/started.ts';
 import { enclosing } from '../../support/shell/script.ts';
 import { BACKUP_TOOLS } from '../compose/roles.ts';
 import { isWithin } from '../mounts/project.ts';
@@ -29,6 +30,8 @@ export interface StartedCall extends Call {
 /** What a text inherits from whatever starts it. */
 type Origin = Pick<StartedCall, 'folder' | 'within' | 'isScheduled' | 'isConditional' | 'depth'>;
 
+type TraceOptions = Pick<CallOptions, 'asRun'>;
+
 /** These run a command that begins at one of their arguments. */
 const RUNNERS =
   /^(?:flock|gosu|su-exec|setpriv|runuser|chronic|tini|dumb-init|busybox|go-cron|docker(?:-compose)?|ssh|xargs|wait-for.*|.*entrypoint.*)$/;
@@ -42,14 +45,17 @@ const MENTIONS_TOOL = new RegExp(BACKUP_TOOLS);
 const OTHER_LANGUAGE = /^#!(?!.*sh\b)/;
 
 /** @param isApplication whether the program of its image, if that is unknown, is something other than cron */
-export const listStartedCalls = (container: Container, isApplication: boolean): StartedCall[] =>
-  trace(container, isApplication).calls;
+export const listStartedCalls = (
+  container: Container,
+  isApplication: boolean,
+  options: TraceOptions = {},
+): StartedCall[] => trace(container, isApplication, options).calls;
 
 /** Returns the commands of the entries in its crontabs, and the paths of the scripts in directories such as /etc/cron.daily. */
 export const listCronCommands = (container: Container): string[] => [...trace(container, false).entries];
 
-function trace(container: Container, isApplication: boolean): Tracer {
-  const tracer = new Tracer(container);
+function trace(container: Container, isApplication: boolean, options: TraceOptions = {}): Tracer {
+  const tracer = new Tracer(container, options);
   const { command, workingDirectory: folder, files } = container;
   const start = { folder, isScheduled: false, isConditional: false, depth: 0 };
   tracer.follow(command, start);
@@ -78,9 +84,11 @@ class Tracer {
   readonly entries = new Set<string>();
   readonly #container: Container;
   readonly #followed = new Set<string>();
+  readonly #options: TraceOptions;
 
-  constructor(container: Container) {
+  constructor(container: Container, options: TraceOptions) {
     this.#container = container;
+    this.#options = options;
   }
 
   follow(text: string, origin: Origin): void {
@@ -116,7 +124,7 @@ class Tracer {
       for (let one: Call | undefined = call; one; one = one.pipedFrom) {
         const operands = one.words.slice(1).filter((word) => !word.startsWith('-'));
         const texts = [operands.join(' '), ...operands, ...one.documents].map((text) =>
-          text.replaceAll('\\n', '\n'),
+          text.replaceAll('\\n', '\n').replaceAll('\\t', '\t'),
         );
         for (const text of texts.filter(hasSchedule)) this.#followCrontab(text, target, origin);
         for (const word of [...operands, ...one.inputs])
@@ -185,6 +193,7 @@ class Tracer {
 
   #list(text: string, folder: string): Call[] {
     const options = {
+      ...this.#options,
       values: this.#container.environment,
       include: (path: string) => this.#readScript(path),
     };

@@ -1,13 +1,13 @@
 // What the scripts of a backup job show of how production is deployed: with Compose or Swarm, under which name, and with which env files.
 import { statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { readTextSync } from '../../../support/read-text.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { readIfText } from '../../../project/sidecars/mounted-files.ts';
-import { type Call, listCalls } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/calls.ts';
 import { type DockerCall, dockerCallsIn, valuesOf } from '../../../pipeline/scripts/docker-call.ts';
-import { findStartFolder, foldersUpTo } from '../../../pipeline/scripts/start-folder.ts';
+import { listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
 
 const isLiteral = (word: string): boolean => !word.includes('$');
 const theOnly = <T>(all: readonly T[]): T | undefined => (new Set(all).size === 1 ? all[0] : undefined);
@@ -18,10 +18,9 @@ export const listScriptCalls = (job: readonly string[], project: string): Call[]
     .filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile())
     .flatMap((one) => {
       const [file, text] = [resolve(one), readTextSync(one)];
-      const start = findStartFolder(text, foldersUpTo(dirname(file), project)) ?? dirname(file);
       const include = (path: string): string | undefined =>
         isWithin(path, project) && path.endsWith('.sh') ? readIfText(path) : undefined;
-      return listCalls(text, start, { values: { 0: file }, include });
+      return listHostCalls({ file, text, project, include });
     });
 
 /** Returns undefined if the calls work with both, or some need one and some the other. */

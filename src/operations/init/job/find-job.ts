@@ -1,6 +1,6 @@
 // Finds what `--job` names, a script or a service, and reads the commands that it runs.
 import { statSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { usage } from '../../../support/errors.ts';
 import { readTextSync } from '../../../support/read-text.ts';
 import { allNamed } from '../../../project/compose/by-name.ts';
@@ -11,8 +11,8 @@ import { containerOf } from '../../../project/sidecars/of-stacks.ts';
 import { listStartedCalls } from '../../../project/sidecars/started-calls.ts';
 import { mountedFilesOf, readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
-import { type Call, listCalls } from '../../../support/shell/calls.ts';
-import { findStartFolder, foldersUpTo } from '../../../pipeline/scripts/start-folder.ts';
+import type { Call } from '../../../support/shell/calls.ts';
+import { listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
 import { findPackages } from '../fetched.ts';
 import { findRunbook } from '../find-runbook.ts';
 import { Choices } from '../choices.ts';
@@ -133,12 +133,11 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
     const local = join(from, relative(there, path));
     return isWithin(local, project) ? local : undefined;
   };
-  const start = findStartFolder(text, foldersUpTo(dirname(file), project)) ?? dirname(file);
   const include = (path: string): string | undefined => {
     const local = here(path);
     return readIfText(local && hereOf(stack, local));
   };
-  const calls = listCalls(text, start, { values: { 0: file }, include });
+  const calls = listHostCalls({ file, text, project, include });
   const secrets = found.others.filter((path) => isSecretPath(path) && !path.startsWith('/run/secrets/'));
   const place = [
     ...placed.map(([path, from]) => [path, relative(base, from) || '.']),

@@ -5,6 +5,7 @@ import type { StackFacts } from '../../../project/compose/facts.ts';
 import { withoutGuessedSidecars } from '../../../project/compose/roles.ts';
 import { findData } from '../../../project/mounts/data.ts';
 import { fullPath } from '../../../project/mounts/lookup.ts';
+import { nameInDrill } from '../../../pipeline/locate/origins/missing-entries.ts';
 import type { Choices } from '../choices.ts';
 import { DrillText } from '../drill-text.ts';
 import { proposeLeftOut } from '../leave-out-entries.ts';
@@ -15,6 +16,7 @@ import { findJobStep, type JobStep } from './find-job.ts';
 import { readJobSources, type Store } from './job-sources.ts';
 import { isInside, placeLocation } from './locations.ts';
 import { findPings } from './pings.ts';
+import { isUnsaved, proposeUnsaved } from './unsaved-entries.ts';
 import { isPassword, proposePassword, proposeValues, TEST_PASSWORD } from './test-values.ts';
 
 interface JobOptions extends ProposeOptions {
@@ -90,12 +92,18 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
         place.name === fullPath(name, stack) &&
         stores.some(({ at }) => isInside(placeLocation(place, stack), at)),
     );
-  const restore = proposeRestore(stack, sources, await findMissingEntries(stack, sources), choices)
-    .filter(({ name = '' }) => !isStorage(name))
-    .map((entry) => {
+  const places = (await findMissingEntries(stack, sources)).filter((one) => !isStorage(nameInDrill(one)));
+  const isUnderstood = stores.length > 0 && sources.instead === undefined;
+  const unsaved = places.filter((one) => isUnderstood && isUnsaved(one, sources));
+  const together = proposeUnsaved(unsaved, choices);
+  const others = places.filter((one) => !(together && unsaved.includes(one)));
+  const restore = [
+    ...proposeRestore(stack, sources, others, choices).map((entry) => {
       const from = ownFrom(String(Object.values(entry.value as object)[0]));
       return from ? { ...entry, value: { ...(entry.value as object), from } } : entry;
-    });
+    }),
+    ...(together ?? []),
+  ];
   text.addAll('restore', restore);
   text.addAll(
     'leave-out',

@@ -4,7 +4,8 @@ import { findBackupCall } from '../../../project/sidecars/backup-calls.ts';
 import type { Container } from '../../../project/sidecars/container.ts';
 import { PERIODIC } from '../../../project/sidecars/crontab.ts';
 import { listCronCommands, listStartedCalls, startsCron } from '../../../project/sidecars/started-calls.ts';
-import { type Call, scriptWordIn, SOURCES } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/calls.ts';
+import { scriptWordIn, SOURCES } from '../../../support/shell/started.ts';
 
 export interface CronJob {
   /** Its fields in the step. They have no argument, since that may be a password. */
@@ -16,7 +17,7 @@ export interface CronJob {
 export function findCronJobs(container: Container, script: string | undefined): CronJob[] {
   const all = listCronCommands(container)
     .map((command) => ({ ...container, command }))
-    .map((one) => ({ one, calls: listStartedCalls(one, true) }))
+    .map((one) => ({ one, calls: listStartedCalls(one, true, { asRun: true }) }))
     .filter(({ calls }) => script === undefined || calls.some(({ included }) => included === script));
   const backups = all.filter(({ one }) => findBackupCall(one, false) !== undefined);
   return (backups.length > 0 ? backups : all).map(({ one, calls }) => ({

@@ -6,7 +6,8 @@ import { backupReason } from '../../../project/compose/roles.ts';
 import { readFile } from '../../../project/sidecars/container.ts';
 import { mountedFilesOf } from '../../../project/sidecars/mounted-files.ts';
 import { containerOf } from '../../../project/sidecars/of-stacks.ts';
-import { type Call, listCalls, SOURCES } from '../../../support/shell/calls.ts';
+import { type Call, listCalls } from '../../../support/shell/calls.ts';
+import { SOURCES } from '../../../support/shell/started.ts';
 import { interpreterOf } from '../../../pipeline/scripts/interpreter.ts';
 
 /** @param command default: its own */
@@ -15,6 +16,7 @@ export function listCallsIn(service: ServiceFacts, stack: StackFacts, command?: 
   return listCalls(command ?? container.command, container.workingDirectory, {
     values: service.environment,
     include: (path) => readFile(container, path),
+    asRun: true,
   });
 }
 

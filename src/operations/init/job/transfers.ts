@@ -32,20 +32,28 @@ export function readTransfers(
   const directories: Location[] = [];
   // By their words: the calls of a crontab are copies, whose `pipedFrom` is the original.
   const streams = new Map(calls.map(({ words }) => [words, streamLocation()]));
-  return calls.flatMap((call) => {
+  const byCaller = Map.groupBy(calls, ({ caller }) => caller?.words);
+  const piped = new Set(calls.map(({ pipedFrom }) => pipedFrom?.words));
+  /** @param outer the streams of the script or function that has the call */
+  const read = (call: Call, outer: Partial<Pick<JobCommand, 'stdin' | 'stdout'>>): Transfer[] => {
     for (const { name, value } of call.assignments) values[name] = value;
     if (call.program === 'mkdir')
       directories.push(...readArguments(call).operands.map((one) => view.locate(one, call)));
     const stdout = streams.get(call.words) as Location;
-    const stdin = call.pipedFrom && streams.get(call.pipedFrom.words);
+    const stdin = call.pipedFrom ? streams.get(call.pipedFrom.words) : outer.stdin;
     const file = call.outputs.find((one) => !one.startsWith('/dev/'));
-    const isPiped = calls.some(({ pipedFrom }) => pipedFrom?.words === call.words);
-    const target = isPiped ? undefined : file === undefined ? output : view.locate(file, call);
+    const target = piped.has(call.words)
+      ? undefined
+      : file === undefined
+        ? outer.stdout
+        : view.locate(file, call);
+    const inner = byCaller.get(call.words)?.flatMap((one) => read(one, { stdin, stdout }));
     return [
-      ...readCall({ call, view, stack, values, directories, stdin, stdout }),
+      ...(inner ?? readCall({ call, view, stack, values, directories, stdin, stdout })),
       ...(target === undefined ? [] : [{ source: stdout, target }]),
     ];
-  });
+  };
+  return (byCaller.get(undefined) ?? []).flatMap((call) => read(call, output ? { stdout: output } : {}));
 }
 
 function readCall(context: JobCommand): Transfer[] {
@@ -67,6 +75,7 @@ function readCall(context: JobCommand): Transfer[] {
       {
         values: environment,
         include: (path) => service && readMounted(path, service, stack),
+        asRun: true,
       },
     );
     return readTransfers(calls, inner, stack, stdout);

@@ -16,11 +16,12 @@ import { orTestFile, testFilesOf } from '../../../project/compose/test-files.ts'
 import type { JobStep } from '../../../project/drill-file/job-fields.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
+import { readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { readBroughtAlong } from '../../scripts/brought-along.ts';
 import { type ManagerContainer, withManagerContainer } from '../../scripts/manager-container.ts';
 import { interpreterOf } from '../../scripts/interpreter.ts';
 import { findPlaced } from '../../scripts/placed.ts';
-import { findStartFolder, foldersUpTo } from '../../scripts/start-folder.ts';
+import { findJobStart } from './host-calls.ts';
 import type { JobOutput } from './output.ts';
 import { findProjectRoot, listProjectFiles } from './project-files.ts';
 import { registerSecrets } from './secrets.ts';
@@ -76,7 +77,9 @@ export async function planScript(
       );
   }
   const root = await findProjectRoot(base);
-  const start = findStartFolder(text, foldersUpTo(dirname(from), root ?? dirname(from))) ?? dirname(from);
+  const top = root ?? dirname(from);
+  const include = (path: string): string | undefined => (isWithin(path, top) ? readIfText(path) : undefined);
+  const start = findJobStart({ file: from, text, project: dirname(base), root: top, storage, include });
   const path = (await findPlaced(from, fields, base)) ?? from;
   return {
     ...context,

@@ -75,6 +75,25 @@ test.for([
     'cd /data; pg_dump >db.sql; zip -qr /out/shop-$(date +%F) db.sql uploads; rm db.sql',
     [{ directory: '/mnt/nas' }, '/shop-*.zip/db.sql', '/shop-*.zip/uploads'],
   ],
+  [
+    `run() { shift; "$@"; }
+    dump() { local to=/tmp/other; run label pg_dump; }
+    pack() { local from="$1" to="$2"; tar czf "$to" -C "$from" .; }
+    never() { pg_dump >/out/never.sql; }
+    main() { dump | gzip >"$to/db.sql.gz"; pack /data/uploads "$to/\${1:-up}.tgz"; }
+    to=/out; main "$@"`,
+    [{ directory: '/mnt/nas' }, '/db.sql.gz', '/up.tgz/'],
+  ],
+  [
+    `upload() { aws s3 cp - "s3://shop/$1"; }; pg_dump | upload db.sql
+    for dir in /data/cache /data/uploads; do if true; then from=$dir; fi; tar c -C $from . | upload "up.tar"; done`,
+    [{ directory: 's3://shop' }, '/db.sql', '/up.tar/'],
+  ],
+  [
+    `if [ -n "$1" ]; then TO="$1"; else TO=/out; fi; [ -d "$TO" ] || TO="$PWD/$TO"
+    sh -c pg_dump >"$TO/db.sql"; cp -a /data/uploads "$TO/"`,
+    [{ directory: '/mnt/nas' }, '/db.sql', '/uploads'],
+  ],
 ] as const)('follows the data through a sidecar that runs %s', async ([script, [from, postgres, files]]) => {
   const { drill, todos, file } = await inSidecar(script, { environment: { RESTIC_PASSWORD: 'hidden' } });
   expect(file).toBe(join(home, 'drills/shop-job.drill.yml'));
@@ -180,6 +199,11 @@ test.for([
     ['restore.db'],
   ],
   [
+    'the dumps of a loop over databases',
+    'for db in a b; do pg_dump $db >/out/$db.sql; done; cp -a /data/uploads /out/',
+    ['restore.db'],
+  ],
+  [
     'the remote of rclone',
     'pg_dump >/out/db.sql; cp -a /data/uploads /out/; rclone sync /out b2:shop',
     ['from'],
@@ -226,6 +250,49 @@ test('names `empty` in each question about a restore target', async () => {
     Array.from({ length: 4 }, () => expect.stringMatching(/# TODO: .*or \{ empty: /) as string),
   );
   expect(text).toMatch(/\.\/media: .*or \{ project: /);
+});
+
+test('asks once why the job saves none of several targets, or about each of them', async () => {
+  const web = { ...WEB, volumes: [...WEB.volumes, 'dumps:/srv/media'] };
+  const { text, todos } = await propose('pg_dump >/out/db.sql', { web, backup: SIDECAR });
+  expect(todos).toEqual(['restore.uploads']);
+  expect(text).toContain('why uploads, dumps need no backup');
+  expect(parse(text.replace('TODO-why', 'caches'))).toMatchObject({
+    restore: { uploads: { empty: 'caches' }, dumps: { empty: 'caches' } },
+  });
+
+  const asked: string[] = [];
+  const ask = ({ about }: { about: string }) => Promise.resolve(asked.push(about) === 1 ? 'each' : 'empty');
+  await initDrill([join(home, 'shop.yml')], {
+    project: home,
+    job: ['backup'],
+    force: true,
+    stack: true,
+    ask,
+  });
+  expect(asked).toEqual(['restore', 'restore.uploads', 'restore.dumps']);
+});
+
+test('finds the paths of a library that a script sources from another directory', async () => {
+  await write('lib/common.sh', 'ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"');
+  const { drill } = await onHost('. lib/common.sh; docker exec shop_db pg_dump >"$ROOT/backups/db.sql"');
+  expect(drill['from']).toEqual({ directory: '../backups' });
+});
+
+test('reads the entry that a Dockerfile writes with tabs, for a script that it copies under its own name', async () => {
+  const drill = await inClone(
+    'pg_dump >/out/db.sql',
+    {
+      services: { db: DB, backup: { build: '.', volumes: ['/mnt/nas:/out'] } },
+    },
+    {
+      Dockerfile: String.raw`FROM alpine
+COPY job.sh /opt/job.sh
+RUN echo -e "0\t3\t*\t*\t*\t/opt/job.sh" >>/var/spool/cron/crontabs/root
+CMD ["crond", "-f"]`,
+    },
+  );
+  expect(drill).toMatchObject({ backup: { cron: '/opt/job.sh' }, restore: { db: { postgres: '/db.sql' } } });
 });
 
 /** Runs `init` for a host script in a project of its own, without `--stack` or `--compose`. */

@@ -9,3 +9,12 @@ test('reads only the beginning of a very long script that another one calls', ()
   });
   expect(calls.map(({ program }) => program)).toEqual(['long.sh', 'pg_dump', 'sync']);
 });
+
+test('stops following functions and loops that multiply the calls, or call themselves', () => {
+  const doubling = Array.from({ length: 40 }, (_, at) => `f${at}() { for i in 1 2; do f${at + 1}; done; }`);
+  const calls = listCalls(`${doubling.join('\n')}\nagain() { again; }; again; f0; sync`, '/', {
+    asRun: true,
+  });
+  expect(calls.length).toBeLessThan(30_000);
+  expect(calls.at(-1)?.program).toBe('sync');
+});

@@ -44,14 +44,19 @@ export async function runCronEntry(
   await runInTask(task, argv, { user: entry.user, env, input: entry.input, readRest }, output);
 }
 
-/** An entry sends its output to the log of the container, or to a file. */
-async function followOutput(task: ServiceTask, line: string): Promise<(exitCode: number) => Promise<string>> {
+/** An entry sends its errors to the log of the container, or to a file. @returns what reads those of this run */
+async function followOutput(task: ServiceTask, line: string): Promise<() => Promise<string>> {
   const log = await followLog(task);
-  const [, file] = /(?:&>>?|>>?(?=\s*\S+\s+2>&1))\s*(\/(?!dev\/|proc\/)[\w./-]+)(?:\s|$)/.exec(line) ?? [];
-  return async (exitCode) =>
-    exitCode !== 0 && file !== undefined
-      ? execInContainer(task.node.engine, task.id, ['tail', '-n', '50', file], { user: '0' }).catch(() => '')
-      : log.read();
+  const [, operator, file] =
+    /([&2]>>?|>>?(?=\s*\S+\s+2>&1))\s*(\/(?!dev\/|proc\/)[\w./-]+)(?:\s|$)/.exec(line) ?? [];
+  if (file === undefined) return () => log.read();
+  // A link to the container's output would never end.
+  const inFile = (script: string, ...args: string[]): Promise<string> =>
+    execInContainer(task.node.engine, task.id, ['sh', '-c', `[ -f "$0" ] && ${script}`, file, ...args], {
+      user: '0',
+    }).catch(() => '');
+  const before = operator?.endsWith('>>') ? Number(await inFile('wc -c <"$0"')) : 0;
+  return async () => (await inFile('tail -c "+$1" "$0" | tail -n 200', String(before + 1))) || log.read();
 }
 
 /** An entrypoint may install packages before it starts cron. */
