@@ -58,6 +58,11 @@ const DRILLS = {
     { ...loop('sh /save.sh; test ! -e /data/order || cat /missing'), restart: 'always' },
     { backup: { in: 'backup' } },
   ],
+  'loop-that-installs': [
+    'compose',
+    sidecar(['sh', '-c', 'apt-get install -y zip; while :; do zip -r /backups/all /data; sleep 1d; done']),
+    { backup: { in: 'backup' } },
+  ],
   cron: ['compose', withCron('printenv >/etc/environment'), CRON],
   'cron-without-variables': ['stack', withCron('true'), CRON],
   'cron-that-hides-its-error': [
@@ -123,6 +128,7 @@ curl -fsS --data-raw done "http://kuma.example:3001/api/push/${SECRET}?status=up
     ['host-without-pings', 'inconclusive', 'the lab cannot reach monitor.example'],
     ['loop', 'recovered', ''],
     ['loop-that-fails', 'not-recovered', 'No such file'],
+    ['loop-that-installs', 'inconclusive', 'the lab cannot download packages'],
     ['cron', 'recovered', ''],
     ['cron-without-variables', 'not-recovered', 'FROM'],
     ['cron-that-hides-its-error', 'not-recovered', ''],

@@ -4,7 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { parseEnvFile, readEnvText } from '../../support/env-file/env-file.ts';
 import { isIgnored } from '../../support/git-ignore.ts';
 import { readTextSync } from '../../support/read-text.ts';
-import type { StackFacts, TestFile } from '../../project/compose/facts.ts';
+import type { StackFacts, TestFile, Variable } from '../../project/compose/facts.ts';
 import { writeTestEnvFile } from '../../project/compose/test-files.ts';
 import type { Entry } from './drill-text.ts';
 import { isPassword, TEST_PASSWORD } from './job/test-values.ts';
@@ -15,6 +15,8 @@ export interface ProposedEnvFile {
   readonly example: string | undefined;
   /** For the variables that the example leaves to its reader. */
   readonly values: Readonly<Record<string, string>>;
+  /** The variables that the example has without a value. */
+  readonly blanks?: readonly string[];
 }
 
 const wordsOf = (name: string): string[] => name.toLowerCase().match(/[a-z\d]+/g) ?? [];
@@ -72,11 +74,33 @@ export async function fillBlanks(
   const example = parseEnvFile(await readEnvText(file.example), file.example, { dialect: 'literal' });
   const values = Object.entries(example).flatMap(([name, value]) =>
     /^<.*>/.test(value) || (value === '' && isPassword(name) && isUsed(name))
-      ? [[name, isPassword(name) ? TEST_PASSWORD : 'TODO-value'] as const]
+      ? [[name, testValueOf(name)] as const]
       : [],
   );
-  return { ...file, values: Object.fromEntries(values) };
+  const blanks = Object.keys(example).filter((name) => example[name] === '');
+  return { ...file, values: Object.fromEntries(values), blanks };
 }
+
+/**
+ * Gives an unset variable its value in the file that has it without one. Under `env`, a script that reads the
+ * file would overwrite it.
+ * @param path the file from which the compose files get their variables @returns the variables that are left
+ */
+export function moveIntoFile(
+  files: readonly ProposedEnvFile[],
+  path: string,
+  variables: readonly Variable[],
+): { readonly files: ProposedEnvFile[]; readonly variables: Variable[] } {
+  const file = files.find((one) => one.path === path);
+  const moved = variables.filter(({ name, isSet }) => !isSet && file?.blanks?.includes(name));
+  const values = Object.fromEntries(moved.map(({ name }) => [name, testValueOf(name)]));
+  return {
+    files: files.map((one) => (one === file ? { ...one, values: { ...one.values, ...values } } : one)),
+    variables: variables.filter((one) => !moved.includes(one)),
+  };
+}
+
+const testValueOf = (name: string): string => (isPassword(name) ? TEST_PASSWORD : 'TODO-value');
 
 export const writeProposed = (files: readonly ProposedEnvFile[], isOfProject: boolean): Promise<TestFile[]> =>
   Promise.all(

@@ -1,10 +1,10 @@
 // Proposes the drill for compose files of this machine, with the questions that only such a drill has: profiles, and copies of secret files.
-import { relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import type { StackFacts } from '../../project/compose/facts.ts';
 import type { Sources } from '../../pipeline/locate/search/sources.ts';
 import type { Choices } from './choices.ts';
 import { proposeCopies } from './copy-entries.ts';
-import { toEnvFileEntries } from './env-file-entries.ts';
+import { moveIntoFile, toEnvFileEntries } from './env-file-entries.ts';
 import { findJobService } from './job/find-job.ts';
 import { proposeJobDrill } from './job/propose-job.ts';
 import { ALL_PROFILES, chooseProfiles } from './profiles.ts';
@@ -32,7 +32,7 @@ export async function proposeForProject(
 ) {
   const fromDrill = (path: string): string => relative(base, path);
   const envFile = subject.envFile && fromDrill(subject.envFile);
-  const testEnvFiles = toEnvFileEntries(subject.testEnvFiles, base);
+  const dotEnv = subject.envFile ?? join(dirname(subject.stack.files[0] ?? ''), '.env');
   const known = new Map<string | undefined, ReturnType<typeof examine>>();
   const examine = async (profiles: string | undefined) => {
     const { stack, variables } = (profiles && (await subject.withProfiles?.(profiles))) || subject;
@@ -56,7 +56,17 @@ export async function proposeForProject(
     const profiles = all && chooseProfiles(withoutJob(all.stack, job), all.stored, choices);
     const { stack, ...found } = await withProfiles(profiles?.value);
     const values = profiles?.entry ? [profiles.entry] : [];
-    const facts = { ...options, ...found, files: paths.map(fromDrill), envFile, values, testEnvFiles };
+    const { files, variables } = moveIntoFile(subject.testEnvFiles, dotEnv, found.variables);
+    const testEnvFiles = toEnvFileEntries(files, base);
+    const facts = {
+      ...options,
+      ...found,
+      files: paths.map(fromDrill),
+      envFile,
+      variables,
+      values,
+      testEnvFiles,
+    };
     const proposal = await (job
       ? proposeJobDrill(stack, { ...facts, job, base }, choices)
       : proposeDrill(stack, facts, choices));

@@ -98,7 +98,7 @@ export async function readAsCloned(
     const subject = await readSubject(paths, { ...options, testEnvFiles: proposed });
     const testEnvFiles = await Promise.all(proposed.map((one) => fillBlanks(one, subject.stack)));
     const hasBlanks = testEnvFiles.some(({ values }) => Object.keys(values).length > 0);
-    return hasBlanks ? await readSubject(paths, { ...options, testEnvFiles }) : subject;
+    return hasBlanks ? await readSubject(paths, { ...options, testEnvFiles }) : { ...subject, testEnvFiles };
   } catch (error) {
     if (!(error instanceof DrillError) || proposed.every(({ example }) => example === undefined)) throw error;
     // An example may have `PORT=your port`. The user then has to name other values.

@@ -9,6 +9,22 @@ const MAIL = /\b(?:mailx?|s-nail|mutt|sendmail|[ms]smtp): .*(?:not found|cannot|
 const OF_CURL =
   /curl: \(\d+\) (?:Could not resolve host: (?<name>[\w-]+)|Failed to connect to (?<address>(?!127\.)[\d.]+ port \d+)|Resolving timed out)/;
 
+/** What apk and apt say without their package lists. */
+const NOT_INSTALLED = /unable to select packages|unsatisfiable constraints|Unable to locate package/;
+const NO_PACKAGES: Limit = {
+  reason: 'the lab cannot download packages',
+  hint: 'Install them when you build the image. Then the job no longer depends on a package mirror in production either.',
+};
+
+/** A job without its programs may go on, and store an empty dump. @param said what `subject` has printed */
+export function requirePackages(subject: string, said: string): void {
+  if (NOT_INSTALLED.test(said))
+    throw labFailure(`${NO_PACKAGES.reason}, and ${subject} installs some when it starts`, {
+      code: 'job-needs-more',
+      hint: NO_PACKAGES.hint,
+    });
+}
+
 interface Limit {
   readonly reason: string;
   readonly hint: string;
@@ -34,6 +50,7 @@ export const blameLoop = (error: unknown, [loop]: readonly ServiceFacts[]): unkn
     : error;
 
 function limitOfNetwork(said: string): Limit | undefined {
+  if (NOT_INSTALLED.test(said)) return NO_PACKAGES;
   if (MAIL.test(said))
     return {
       reason: 'the lab cannot send mail',

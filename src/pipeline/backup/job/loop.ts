@@ -15,6 +15,7 @@ import { copyFiles } from '../../deploy/host-files.ts';
 import { type Reach, withFilesFor } from '../../deploy/reach.ts';
 import type { Session } from '../../deploy/session.ts';
 import { awaitTasks, followLog, type Log, LONGEST_WAIT } from './tasks.ts';
+import { requirePackages } from './lab-limits.ts';
 import type { JobOutput } from './output.ts';
 
 const ON_NODE = '/var/lib/swarm-drill-sleep';
@@ -56,7 +57,8 @@ export async function awaitFirstSleep(loop: Loop): Promise<void> {
   for (const { engine } of service.inProject ? session.swarm.nodes : [])
     for (const { Id, State } of await listOfService(engine, service.fullName))
       if (State === 'exited') await engine.containers.start(Id);
-  await awaitSleep(loop, { crashes, allowed: 1 });
+  for (const { task } of await awaitSleep(loop, { crashes, allowed: 1 }))
+    requirePackages(`the service ${service.name}`, await (await followLog(task, 'whole')).read());
 }
 
 /** Ends its sleep, and waits for the next one. @throws DrillError `backup-job-failed`, a finding */

@@ -4,6 +4,7 @@ import type { JobOutputFact } from '../../../model/job-output.ts';
 import { type DrillError, finding } from '../../../support/errors.ts';
 import { redactJobOutput, TRACE } from '../../../support/redaction/job-output.ts';
 import { reportFact } from '../../../support/trace.ts';
+import { requirePackages } from './lab-limits.ts';
 
 /** In characters. A report shows less, so a secret that is truncated here is not shown. */
 const KEPT = 64_000;
@@ -69,6 +70,7 @@ export class JobOutput {
     if (exitCode !== 0) throw this.failure(exitCode);
     // `pg_dump | gzip` exits with code 0 if only pg_dump fails.
     const output = this.#redacted();
+    if (/: (?:command )?not found$/m.test(output)) requirePackages(this.#title, output);
     const fact: JobOutputFact = {
       of: this.#title,
       ...(this.#node !== undefined && { node: this.#node }),

@@ -338,6 +338,12 @@ test.for<[string, object, Record<string, string>, object, string?]>([
     { 'env-files': { '../.env': ['../.env.example', { PASSWORD: 'only-for-tests', ZONE: 'TODO-value' }] } },
   ],
   [
+    'a value in the file for a required variable that the example leaves empty',
+    withDb({ environment: { KEY: '${KEY:?}' } }),
+    { '.env.example': 'KEY=' },
+    { 'env-files': { '../.env': ['../.env.example', { KEY: 'TODO-value' }] } },
+  ],
+  [
     'the example in place of a file that git ignores',
     USES_BOTH,
     { '.gitignore': '.env', '.env': 'NAME=a\nPASSWORD=real', 'sample.env': 'PASSWORD=example' },

@@ -18,6 +18,7 @@ test.for([
   ['curl: (7) Failed to connect to 192.0.2.7 port 3001 after 0 ms', 7, '`pings: [192.0.2.7:3001]`'],
   ['backup.sh: line 9: mail: command not found', 127, 'sends it'],
   ['backup.sh: line 9: jq: command not found', 127, '`packages`'],
+  ['ERROR: unable to select packages:\n  postgresql-client (no such package)', 1, 'when you build the image'],
   ["Unable to find image 'alpine:3' locally", 125, '`pulls: [alpine:3]`'],
 ] as const)('is inconclusive after %s', ([printed, exitCode, line]) => {
   expect(fail(printed, exitCode, true)).toMatchObject({
@@ -36,6 +37,16 @@ test.for([
     message: expect.stringContaining(printed) as string,
     hint: expect.not.stringMatching(/server|ping/) as string,
   });
+});
+
+test('is inconclusive after exit code 0 only if a package that it could not install was needed', () => {
+  const succeed = (printed: string) => () => {
+    const output = new JobOutput('the job');
+    output.set('manager-1', `E: Unable to locate package postgresql-client\n${printed}`);
+    output.requireSuccess(0);
+  };
+  expect(succeed('sh: 2: pg_dump: not found')).toThrow('the lab cannot download packages');
+  expect(succeed('done')).not.toThrow();
 });
 
 test.for([
