@@ -66,6 +66,9 @@ export class ProgressTracker {
         ({ name }) => EXTRA_TESTS.get(name) ?? [],
       );
       if (step) step.wait = { because, since: event.t };
+    } else if (event.event === 'wait-end') {
+      const step = this.#steps.get(event.step ?? -1);
+      if (step?.wait?.because === event.because) delete step.wait;
     }
     return undefined;
   }

@@ -167,6 +167,9 @@ test('prints a wait once, after two seconds', () => {
     { t: 0, event: 'phase', phase: 'seed', at: '' },
     { t: 0, event: 'step', id: 1, parent: null, name: 'services converge', harness: false, at: '' },
     { t: 0.1, event: 'wait', step: 1, because: 'tasks: 2 of 3 running' },
+    { t: 0.1, event: 'step', id: 2, parent: 1, name: 'pull', harness: false, at: '' },
+    { t: 0.1, event: 'wait', step: 2, because: 'what is over' },
+    { t: 0.1, event: 'wait-end', step: 2, because: 'what is over' },
   ];
   for (const event of events) tracker.apply(event);
   view.onTick([tracker]);
