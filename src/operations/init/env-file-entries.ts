@@ -7,10 +7,11 @@ import { readTextSync } from '../../support/read-text.ts';
 import type { StackFacts, TestFile, Variable } from '../../project/compose/facts.ts';
 import { writeTestEnvFile } from '../../project/compose/test-files.ts';
 import type { Entry } from './drill-text.ts';
-import { isPassword, TEST_PASSWORD } from './job/test-values.ts';
+import { isPassword, testValueOf } from './job/test-values.ts';
 
 export interface ProposedEnvFile {
   readonly path: string;
+  readonly isForJob: boolean;
   /** Undefined if the project has none that Docker accepts. */
   readonly example: string | undefined;
   /** For the variables that the example leaves to its reader. */
@@ -53,7 +54,7 @@ export async function proposeEnvFiles(
     const example = wordsOf(basename(path)).includes('env') ? findExamples(path).own : undefined;
     if (example === undefined && !required.includes(path)) continue;
     if (!existsSync(path) || (isForJob && example !== undefined && (await isIgnored(path))))
-      proposed.push({ path, example, values: {} });
+      proposed.push({ path, isForJob, example, values: {} });
   }
   return proposed;
 }
@@ -74,7 +75,7 @@ export async function fillBlanks(
   const example = parseEnvFile(await readEnvText(file.example), file.example, { dialect: 'literal' });
   const values = Object.entries(example).flatMap(([name, value]) =>
     /^<.*>/.test(value) || (value === '' && isPassword(name) && isUsed(name))
-      ? [[name, testValueOf(name)] as const]
+      ? [[name, valueFor(name, file)] as const]
       : [],
   );
   const blanks = Object.keys(example).filter((name) => example[name] === '');
@@ -92,15 +93,18 @@ export function moveIntoFile(
   variables: readonly Variable[],
 ): { readonly files: ProposedEnvFile[]; readonly variables: Variable[] } {
   const file = files.find((one) => one.path === path);
-  const moved = variables.filter(({ name, isSet }) => !isSet && file?.blanks?.includes(name));
-  const values = Object.fromEntries(moved.map(({ name }) => [name, testValueOf(name)]));
+  if (!file) return { files: [...files], variables: [...variables] };
+  const moved = variables.filter(({ name, isSet }) => !isSet && file.blanks?.includes(name));
+  const values = Object.fromEntries(moved.map(({ name }) => [name, valueFor(name, file)]));
   return {
     files: files.map((one) => (one === file ? { ...one, values: { ...one.values, ...values } } : one)),
     variables: variables.filter((one) => !moved.includes(one)),
   };
 }
 
-const testValueOf = (name: string): string => (isPassword(name) ? TEST_PASSWORD : 'TODO-value');
+/** With a made-up key, an application can't read the data of a stored backup. */
+const valueFor = (name: string, { isForJob }: ProposedEnvFile): string =>
+  (isForJob || isPassword(name) ? testValueOf(name) : undefined) ?? 'TODO-value';
 
 export const writeProposed = (files: readonly ProposedEnvFile[], isOfProject: boolean): Promise<TestFile[]> =>
   Promise.all(

@@ -14,7 +14,14 @@ import {
 } from '../../project/compose/project/project-files.ts';
 import { isWithin } from '../../project/mounts/project.ts';
 import { fillBlanks, type ProposedEnvFile, proposeEnvFiles, writeProposed } from './env-file-entries.ts';
-import { findEnvFile, findKind, findName, listNamedPaths, listScriptCalls } from './job/deployment.ts';
+import {
+  findEnvFile,
+  findKind,
+  findName,
+  listNamedPaths,
+  listScriptCalls,
+  listSourced,
+} from './job/deployment.ts';
 import { findJobService } from './job/find-job.ts';
 import { ALL_PROFILES, hasUnselectedProfiles } from './profiles.ts';
 
@@ -73,12 +80,12 @@ const asNamed = (paths: readonly string[]): string | readonly string[] =>
 
 /**
  * The same, with test values for the env files that a fresh clone lacks.
- * @param named for a backup job drill, the paths that its scripts name
+ * @param ofJob for a backup job drill, the paths that its scripts name, and those that they source
  */
 export async function readAsCloned(
   paths: readonly string[],
   options: SubjectOptions,
-  named?: readonly string[],
+  ofJob?: Readonly<Record<'named' | 'sourced', readonly string[]>>,
 ): Promise<Subject> {
   const { files, folder } =
     options.kind === 'stack'
@@ -88,12 +95,13 @@ export async function readAsCloned(
   const required = [
     ...(await findRequiredEnvFiles(files, {})),
     ...(options.envFile === undefined ? [] : [options.envFile]),
+    ...(ofJob?.sourced ?? []),
   ];
   const optional = [
     ...(hasVariables && options.envFile === undefined ? [join(folder, '.env')] : []),
-    ...(named ?? []),
+    ...(ofJob?.named ?? []),
   ];
-  const proposed = await proposeEnvFiles({ required, optional }, { isForJob: named !== undefined });
+  const proposed = await proposeEnvFiles({ required, optional }, { isForJob: ofJob !== undefined });
   try {
     const subject = await readSubject(paths, { ...options, testEnvFiles: proposed });
     const testEnvFiles = await Promise.all(proposed.map((one) => fillBlanks(one, subject.stack)));
@@ -125,7 +133,10 @@ export async function readWithJob(
     oneShots: job,
     envFile: envFile && isWithin(envFile, project) ? envFile : undefined,
   };
-  const first = await readAsCloned(paths, options, listNamedPaths(calls, project));
+  const first = await readAsCloned(paths, options, {
+    named: listNamedPaths(calls, project),
+    sourced: listSourced(calls, project),
+  });
   const found = given.name === undefined ? findName(calls, first.stack) : undefined;
   const name = found === first.stack.name ? undefined : found;
   const all = await first.withProfiles?.(ALL_PROFILES.COMPOSE_PROFILES).catch(() => undefined);

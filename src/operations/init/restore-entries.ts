@@ -107,7 +107,9 @@ export function proposeRestore(
       !store.tool?.(service) && [value, posix.dirname(value)].some((one) => live.includes(one));
     const hasOnlyLive = live.length > 0 && (backups?.fitting ?? []).every(isLive);
     if (!hasOnlyLive) return { service, store, backups };
-    return store.mayBeCopied || choices.answerTo(`restore.${service.name}.load`, LIVE_FILES) === 'files'
+    return store.mayBeCopied ||
+      sources.isOfJob ||
+      choices.answerTo(`restore.${service.name}.load`, LIVE_FILES) === 'files'
       ? []
       : {
           service,

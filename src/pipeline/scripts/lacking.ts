@@ -15,6 +15,8 @@ const NETWORK = [
 const IMAGE = /Unable to find image '(?<image>[^']+)' locally|No such image: (?<other>\S+)/;
 /** Not a path: a script that is missing is a mistake. */
 const PROGRAM = /(?:^|[\s:])(?<program>[\w.-]+): (?:command )?not found\s*$/m;
+/** The shell takes the second word of `NAME=Big Shop` for a program. */
+const IN_ENV_FILE = /^.*\.env(?:\.\w+)?: (?:line \d+: )?.*$/gm;
 
 /** Returns undefined unless it could not reach a host outside the lab. Not every message names that host. */
 export function findUnreached(said: string): { readonly host: string | undefined } | undefined {
@@ -28,4 +30,4 @@ export function findLackingImage(said: string): string | undefined {
 }
 
 export const findLackingProgram = (exitCode: number | undefined, said: string): string | undefined =>
-  exitCode === 127 ? PROGRAM.exec(said)?.groups?.['program'] : undefined;
+  exitCode === 127 ? PROGRAM.exec(said.replaceAll(IN_ENV_FILE, ''))?.groups?.['program'] : undefined;

@@ -136,14 +136,21 @@ export function describeServices(
   positionOf: (service: string) => Position,
 ): readonly ServiceFacts[] {
   const runOf = ({ entrypoint, command }: Service): string => `${entrypoint} ${command}`;
+  // Compose names an image that it builds after the project, which may be called `backup-site`.
+  const reasonOf = (name: string, service: Service): string | undefined =>
+    backupReason(name, {
+      ...service,
+      run: runOf(service),
+      image: service.image === `${stack}-${name}` ? name : service.image,
+    });
   const kinds = [...services].flatMap(([name, service]) =>
-    backupReason(name, { ...service, run: runOf(service) }) ? [] : (kindOfImage(service.image) ?? []),
+    reasonOf(name, service) ? [] : (kindOfImage(service.image) ?? []),
   );
   return [...services].map(([name, service]) => {
     const { command: _, entrypoint: __, ...rest } = service;
     const facts = { ...rest, run: runOf(service) };
     knowSecrets(secretsIn(service.environment));
-    const backsUp = backupReason(name, facts);
+    const backsUp = reasonOf(name, service);
     return {
       ...facts,
       name,

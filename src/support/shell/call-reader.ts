@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Command, For, SyntaxNode, Word } from 'unbash';
 import type { Call, CallOptions } from './calls.ts';
+import { needsUnset } from './conditions.ts';
 import { isArgument, Scope } from './scope.ts';
 import { contains, enclosing, type Located, nameOf, ShellScript } from './script.ts';
 import { scriptIn, scriptPathIn, SOURCES, withoutWrappers, WRAPPERS } from './started.ts';
@@ -48,6 +49,7 @@ export class CallReader {
     const repeated = new Set<SyntaxNode>();
     for (const located of commands) {
       if (located.above.some((node) => repeated.has(node))) continue;
+      if (this.#options.asRun && needsUnset(located, this.#scope)) continue;
       const loop = this.#findLoop(located, place);
       if (loop) {
         repeated.add(loop);
@@ -181,10 +183,13 @@ export class CallReader {
     this.#hasShifted ||=
       (program === 'shift' || words.join(' ').startsWith('set --')) &&
       !enclosing(located, 'Case', 'Function');
+    scope.hasUnseen ||=
+      /^(?:eval|read|getopts)$/.test(program) ||
+      (program === 'export' && located.node.args.some((one) => one.type === 'Word' && /[$`]/.test(one.text)));
     const isNested = located.above.some((node) => !entered.includes(node) && maySkip(node, located.node));
     if (this.#options.asRun && program === 'shift' && !isNested)
       scope.arguments = scope.arguments.slice(Number(words[1] ?? 1));
-    // `if [ -n "$1" ]; then FILE=$1; else …` takes the other branch.
+    // `if [ $# -gt 0 ]; then FILE=$1; else …` takes the other branch.
     const lacksArgument = (): boolean =>
       this.#options.asRun === true && scope.arguments.length === 0 && assignsArgument(located.node);
     if ((program === '' || DECLARES.includes(program)) && !(isNested && lacksArgument()))

@@ -49,7 +49,7 @@ export interface CallOptions {
   readonly include?: (path: string) => string | undefined;
   /**
    * Lists the calls as a run would make them: those of a function after each of its calls, with its arguments,
-   * and those of a `for` loop once for each word. The script then has no arguments but those in `values`.
+   * those of a `for` loop once for each word, and none that needs a variable without a value. The script then has no arguments but those in `values`.
    */
   readonly asRun?: boolean;
 }

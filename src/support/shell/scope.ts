@@ -14,6 +14,8 @@ export const isArgument = (name: string): boolean => /^[1-9]\d*$/.test(name);
 export class Scope {
   folder: string;
   readonly values: Map<string, string>;
+  /** Set once a command may have given any variable a value: `export $(cat .env)`, or `read`. */
+  hasUnseen = false;
   readonly #knowsArguments: boolean;
 
   /** @param options.knowsArguments whether `values` has all arguments, so that `"$@"` is known */
@@ -34,6 +36,10 @@ export class Scope {
   set arguments(all: readonly string[]) {
     for (const name of this.values.keys()) if (isArgument(name)) this.values.delete(name);
     for (const [index, value] of all.entries()) this.values.set(String(index + 1), value);
+  }
+
+  isUnset(name: string): boolean {
+    return this.#lookUp(name) === undefined && (isArgument(name) || !this.hasUnseen);
   }
 
   set(name: string, value: string | undefined): void {

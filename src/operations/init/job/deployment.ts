@@ -4,8 +4,9 @@ import { resolve } from 'node:path';
 import { readTextSync } from '../../../support/read-text.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import { readIfText } from '../../../project/sidecars/mounted-files.ts';
 import type { Call } from '../../../support/shell/calls.ts';
+import { enclosing } from '../../../support/shell/script.ts';
+import { scriptWordIn, SOURCES } from '../../../support/shell/started.ts';
 import { type DockerCall, dockerCallsIn, valuesOf } from '../../../pipeline/scripts/docker-call.ts';
 import { listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
 
@@ -16,12 +17,7 @@ const theOnly = <T>(all: readonly T[]): T | undefined => (new Set(all).size === 
 export const listScriptCalls = (job: readonly string[], project: string): Call[] =>
   job
     .filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile())
-    .flatMap((one) => {
-      const [file, text] = [resolve(one), readTextSync(one)];
-      const include = (path: string): string | undefined =>
-        isWithin(path, project) && path.endsWith('.sh') ? readIfText(path) : undefined;
-      return listHostCalls({ file, text, project, include });
-    });
+    .flatMap((one) => listHostCalls({ file: resolve(one), text: readTextSync(one), project }));
 
 /** Returns undefined if the calls work with both, or some need one and some the other. */
 export const findKind = (calls: readonly Call[]): 'project' | 'stack' | undefined =>
@@ -95,3 +91,10 @@ export const listNamedPaths = (calls: readonly Call[], project: string): string[
         .map((word) => resolve(folder, word)),
     )
     .filter((path) => path !== project && isWithin(path, project));
+
+/** Returns the env files of the project that the commands source without asking whether they exist. */
+export const listSourced = (calls: readonly Call[], project: string): string[] =>
+  calls
+    .filter((call) => SOURCES.test(call.program) && !enclosing(call, 'If', 'AndOr', 'Case'))
+    .map((call) => resolve(call.folder, scriptWordIn(call) ?? '$?'))
+    .filter((path) => isLiteral(path) && isWithin(path, project) && !path.endsWith('.sh'));

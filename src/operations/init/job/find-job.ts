@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { usage } from '../../../support/errors.ts';
 import { readTextSync } from '../../../support/read-text.ts';
 import { allNamed } from '../../../project/compose/by-name.ts';
-import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { readFile } from '../../../project/sidecars/container.ts';
 import { containerOf } from '../../../project/sidecars/of-stacks.ts';
@@ -12,7 +12,9 @@ import { listStartedCalls } from '../../../project/sidecars/started-calls.ts';
 import { mountedFilesOf, readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
 import type { Call } from '../../../support/shell/calls.ts';
-import { listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
+import { findPlacedMounts, type PlacedMount } from '../../../pipeline/backup/job/placed-mounts.ts';
+import { listOuterVariables } from '../../../pipeline/backup/job/unmet.ts';
+import { findHere, listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
 import { findPackages } from '../fetched.ts';
 import { findRunbook } from '../find-runbook.ts';
 import { Choices } from '../choices.ts';
@@ -29,6 +31,9 @@ export interface JobStep {
   readonly sourced: readonly string[];
   /** The keys of its `place`. */
   readonly placed: readonly string[];
+  readonly mounts: readonly PlacedMount[];
+  /** The variables that a script on the manager needs from outside. */
+  readonly variables: readonly string[];
   /** Its value in `backup`. */
   readonly entry: Entry;
 }
@@ -89,7 +94,14 @@ export function findJobService(
 /** @param script its path in the container, if the user has named it */
 function inService(service: ServiceFacts, stack: StackFacts, script?: string): JobStep {
   const { name } = service;
-  const own = { service, calls: listCallsIn(service, stack), sourced: [], placed: [] };
+  const own = {
+    service,
+    calls: listCallsIn(service, stack),
+    sourced: [],
+    placed: [],
+    mounts: [],
+    variables: [],
+  };
   if (isOneShot(service) && (script === undefined || own.calls.some(({ included }) => included === script)))
     return { ...own, entry: { value: { in: name } } };
   const container = containerOf(service, stack);
@@ -128,16 +140,8 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
   const found = await findRunbook(file, project, stack.files, new Choices());
   // The drill copies the project to the path that it has here. The script may expect it at another one.
   const placed = Object.entries(found.place).filter(([path]) => text.includes(path));
-  const here = (path: string): string | undefined => {
-    const [there = '/', from = '/'] = placed.find(([one]) => isWithin(path, one)) ?? [];
-    const local = join(from, relative(there, path));
-    return isWithin(local, project) ? local : undefined;
-  };
-  const include = (path: string): string | undefined => {
-    const local = here(path);
-    return readIfText(local && hereOf(stack, local));
-  };
-  const calls = listHostCalls({ file, text, project, include });
+  const script = { file, text, project, placed: Object.fromEntries(placed), stacks: [stack] };
+  const calls = listHostCalls(script);
   const secrets = found.others.filter((path) => isSecretPath(path) && !path.startsWith('/run/secrets/'));
   const place = [
     ...placed.map(([path, from]) => [path, relative(base, from) || '.']),
@@ -148,8 +152,12 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
   return {
     service: undefined,
     calls,
+    mounts: findPlacedMounts(script.placed, [stack]),
+    variables: listOuterVariables(text, calls).flatMap(({ name, isRequired }) => (isRequired ? name : [])),
     placed: place.map(([path = '']) => path),
-    sourced: calls.flatMap(({ included }) => (included === undefined ? [] : (here(included) ?? []))),
+    sourced: calls.flatMap(({ included }) =>
+      included === undefined ? [] : (findHere(included, script) ?? []),
+    ),
     entry: {
       value: {
         run: relative(base, file),

@@ -39,6 +39,8 @@ export interface JobSources {
   readonly sources: Sources;
   /** That of `sources.from` first. Empty if the job does not show where it writes. */
   readonly stores: readonly Store[];
+  /** Whether the job shows where some data goes, and no command of it reads this place. */
+  readonly isUnsaved: (place: Pick<DataPlace, 'kind' | 'name'>) => boolean;
   /** Returns the `from` of a path that is in another store than the first. */
   readonly ownFrom: (path: string) => object | undefined;
 }
@@ -50,8 +52,8 @@ const KEY = 'a file with the test key that decrypts the backup; or `passphrase-f
 
 /** @param base the directory of the drill file */
 export function readJobSources(steps: readonly JobStep[], stack: StackFacts, base: string): JobSources {
-  const transfers = steps.flatMap(({ calls, service }) =>
-    readTransfers(calls, View.of(service, stack), stack),
+  const transfers = steps.flatMap(({ calls, service, mounts }) =>
+    readTransfers(calls, View.of(service, stack, mounts), stack),
   );
   const places = findData(stack).filter(({ role }) => role === 'data');
   const origins = [
@@ -87,6 +89,7 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
     todo: todos.filter(Boolean).join('; ') || undefined,
     missing: doubt ?? 'the commands of the job do not show that it saves this',
     instead: doubt,
+    isOfJob: true,
     dumps: [],
     dumpOf(server, chosen) {
       const [only, another] = dumpsOf(server).filter(({ path }) => chosen === undefined || path === chosen);
@@ -101,7 +104,11 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
     },
     ...(first && { has: () => true }),
   };
-  return { sources, stores, ownFrom };
+  const isUnsaved: JobSources['isUnsaved'] = (place) =>
+    (first !== undefined || doubt !== undefined) &&
+    !ends.get(placeLocation(place, stack))?.length &&
+    sources.folderOf(place) === undefined;
+  return { sources, stores, isUnsaved, ownFrom };
 }
 
 const isArchive = (path: string): boolean => isTar(path) || isCalledZip(path);

@@ -7,7 +7,7 @@ import { findData } from '../../../project/mounts/data.ts';
 import { fullPath } from '../../../project/mounts/lookup.ts';
 import { nameInDrill } from '../../../pipeline/locate/origins/missing-entries.ts';
 import type { Choices } from '../choices.ts';
-import { DrillText } from '../drill-text.ts';
+import { DrillText, type Entry } from '../drill-text.ts';
 import { proposeLeftOut } from '../leave-out-entries.ts';
 import { findMissingEntries } from '../project-entries.ts';
 import { addSubject, addVariables, type ProposeOptions } from '../propose.ts';
@@ -16,8 +16,8 @@ import { findJobStep, type JobStep } from './find-job.ts';
 import { readJobSources, type Store } from './job-sources.ts';
 import { isInside, placeLocation } from './locations.ts';
 import { findPings } from './pings.ts';
-import { isUnsaved, proposeUnsaved } from './unsaved-entries.ts';
-import { isPassword, proposePassword, proposeValues, TEST_PASSWORD } from './test-values.ts';
+import { isPlainPlace, proposeUnsaved } from './unsaved-entries.ts';
+import { isPassword, proposePassword, proposeValues, TEST_KEY, testValueOf } from './test-values.ts';
 
 interface JobOptions extends ProposeOptions {
   /** The scripts and services, in the order in which they run. */
@@ -25,6 +25,8 @@ interface JobOptions extends ProposeOptions {
   /** The directory of the drill file. */
   readonly base: string;
 }
+
+const KEYS_ARE_MADE_UP = `Keys and tokens without a value got the test value ${TEST_KEY.slice(0, 16)}…. Replace it for a service that needs another format.`;
 
 /** @throws DrillError `usage` for a job that is neither a file nor a service */
 export async function proposeJobDrill(whole: StackFacts, options: JobOptions, choices: Choices) {
@@ -40,21 +42,28 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
     ...step,
     service: step.service && allNamed(stack.services, step.service.name)[0],
   }));
-  const { sources, stores, ownFrom } = readJobSources(steps, stack, base);
+  const { sources, stores, isUnsaved, ownFrom } = readJobSources(steps, stack, base);
   const tool = stores.map(({ field }) => field).find((field) => field === 'restic' || field === 'borg');
   const password = tool ? proposePassword(steps, tool, stack, base) : {};
 
   const text = new DrillText(`Does the backup job of ${stack.name} save all its data?`, choices);
   addSubject(text, [{ ...options, stack }], options, undefined);
-  const passwords = variables.filter(({ name, isSet }) => !isSet && isPassword(name));
+  const ofScripts = steps
+    .flatMap((step) => step.variables)
+    .filter((name) => name !== password.variable?.name);
+  const unset = variables.flatMap(({ name, isSet }) => (isSet ? [] : name));
+  const given = [...new Set([...ofScripts, ...unset])].flatMap((name): Entry | [] => {
+    // The job may need a key in a format of its own, and would be red with another.
+    const value = ofScripts.includes(name) && !isPassword(name) ? undefined : testValueOf(name);
+    if (value !== undefined) return { name, value };
+    return ofScripts.includes(name)
+      ? { name, value: 'TODO-value', todo: 'a test value: the script needs it' }
+      : [];
+  });
   addVariables(text, stack, {
     ...options,
-    variables: variables.filter((one) => !passwords.includes(one)),
-    values: [
-      ...(options.values ?? []),
-      ...passwords.map(({ name }) => ({ name, value: TEST_PASSWORD })),
-      ...(password.variable ? [password.variable] : []),
-    ],
+    variables: variables.filter(({ name }) => !given.some((one) => one.name === name)),
+    values: [...(options.values ?? []), ...given, ...(password.variable ? [password.variable] : [])],
   });
   text.addAll('secrets', await proposeValues(stack.secrets, stack));
   text.addAll('configs', await proposeValues(stack.configs, stack));
@@ -93,8 +102,9 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
         stores.some(({ at }) => isInside(placeLocation(place, stack), at)),
     );
   const places = (await findMissingEntries(stack, sources)).filter((one) => !isStorage(nameInDrill(one)));
-  const isUnderstood = stores.length > 0 && sources.instead === undefined;
-  const unsaved = places.filter((one) => isUnderstood && isUnsaved(one, sources));
+  const unsaved = places.filter(
+    (one) => isPlainPlace(one) && isUnsaved(one.place ?? { kind: 'bind', name: one.name }),
+  );
   const together = proposeUnsaved(unsaved, choices);
   const others = places.filter((one) => !(together && unsaved.includes(one)));
   const restore = [
@@ -117,7 +127,7 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
     questions,
     restored: restore.length,
     counts: [],
-    notes: [],
+    notes: text.toString().includes(TEST_KEY) ? [KEYS_ARE_MADE_UP] : [],
     outside: [],
   };
 }

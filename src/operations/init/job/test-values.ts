@@ -17,9 +17,20 @@ import type { JobStep } from './find-job.ts';
 /** One value for all, so that a client and its server agree on it under different names. */
 export const TEST_PASSWORD = 'only-for-tests';
 
-/** Any text can be a password. A key or a token may need a format. */
+/** Applications refuse a short key. This one also reads as hex and as base64. */
+export const TEST_KEY = '0123456789abcdef'.repeat(4);
+
+/** Any text can be a password. */
 export const isPassword = (name: string): boolean =>
   /pass(?:word|wd|phrase)?(?:$|[-_.])|(?:^|[-_])pwd?$/i.test(name) && !name.endsWith('_FILE');
+
+/** Returns undefined if only the user knows what the variable may be. */
+export const testValueOf = (name: string): string | undefined =>
+  isPassword(name)
+    ? TEST_PASSWORD
+    : /(?:^|_)(?:SECRET|TOKEN|KEY|KEY_BASE|KEY_ID)$/.test(name)
+      ? TEST_KEY
+      : undefined;
 
 /** Proposes values for the secrets or configs that a fresh clone lacks: external ones, and those whose file git ignores. */
 export async function proposeValues(

@@ -2,7 +2,6 @@
 import { Alias, Scalar } from 'yaml';
 import { dataStoreOf, runsSql } from '../../../databases/recognise.ts';
 import { isFilledByTool } from '../../../project/drill-file/is-about.ts';
-import type { Sources } from '../../../pipeline/locate/search/sources.ts';
 import { nameInDrill } from '../../../pipeline/locate/origins/missing-entries.ts';
 import type { PlaceWithoutEntry } from '../../../pipeline/locate/origins/sort.ts';
 import type { Choices } from '../choices.ts';
@@ -12,11 +11,10 @@ const ANCHOR = 'unsaved';
 const EACH = { value: 'each', note: '(ask about each one)' };
 
 /** The files of a database server are a question about its dump, and a path from a variable is one about that path. */
-export function isUnsaved({ name, place, mend }: PlaceWithoutEntry, sources: Sources): boolean {
+export function isPlainPlace({ name, place, mend }: PlaceWithoutEntry): boolean {
   if (mend !== undefined || name.includes('TODO-')) return false;
   if (place?.server && runsSql(place.server)) return false;
-  if (place && dataStoreOf(place.service) && isFilledByTool(place.service, place)) return false;
-  return sources.folderOf(place ?? { kind: 'bind', name }) === undefined;
+  return !(place && dataStoreOf(place.service) && isFilledByTool(place.service, place));
 }
 
 /** Returns undefined if each of them gets a question of its own. */

@@ -28,18 +28,22 @@ export class View {
   /** The innermost first. */
   readonly #mounts: readonly Mount[];
 
-  /** @param container default: the host */
-  constructor(stack: StackFacts, container?: Container) {
+  /** @param container without a name: the host */
+  constructor(stack: StackFacts, container: Partial<Container>) {
     this.#stack = stack;
-    this.#name = container?.name;
-    this.#mounts = (container?.mounts ?? []).toSorted((a, b) => b.target.length - a.target.length);
-    this.service = container?.service;
-    this.environment = container?.environment ?? {};
-    this.workingDirectory = container?.workingDirectory ?? '/';
+    this.#name = container.name;
+    this.#mounts = (container.mounts ?? []).toSorted((a, b) => b.target.length - a.target.length);
+    this.service = container.service;
+    this.environment = container.environment ?? {};
+    this.workingDirectory = container.workingDirectory ?? '/';
   }
 
-  static of(service: ServiceFacts | undefined, stack: StackFacts): View {
-    return new View(stack, service && { ...service, service, mounts: mountsOf(service, stack) });
+  /** @param placed on the host, the bind mounts that the script knows by another path */
+  static of(service: ServiceFacts | undefined, stack: StackFacts, placed: readonly Mount[] = []): View {
+    return new View(
+      stack,
+      service ? { ...service, service, mounts: mountsOf(service, stack) } : { mounts: placed },
+    );
   }
 
   /** Returns the view of the container in which `docker exec` or `docker run` runs its command. */
@@ -76,9 +80,9 @@ export class View {
   locate(word: string, { folder }: Pick<Call, 'folder'>): Location {
     if (/^[^/]*:/.test(word)) return word.replace(/\/+$/, '');
     const path = posix.resolve(folder, word);
-    if (this.#name === undefined) return path;
     const mount = this.#mounts.find(({ target }) => isWithin(path, target));
-    return mount ? mount.source + path.slice(mount.target.length) : containerLocation(this.#name, path);
+    if (mount) return mount.source + path.slice(mount.target.length);
+    return this.#name === undefined ? path : containerLocation(this.#name, path);
   }
 
   /** The same for an operand of `docker cp`, which may be `container:/path`. */

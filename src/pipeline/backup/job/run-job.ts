@@ -146,7 +146,14 @@ function scriptContextOf(drill: BackupDrill, stacks: readonly StackFacts[], base
   const envFiles = [drill.env, ...sources.map(({ source }) => 'env' in source && source.env)]
     .flat()
     .filter((one) => typeof one === 'string');
-  const isNamed = typeof drill.compose === 'object' && !Array.isArray(drill.compose) && stacks.length === 1;
+  // From a placed directory, Compose would take that directory's name.
+  const isPlaced = [drill.backup ?? []]
+    .flat()
+    .some((one) => 'run' in one && Object.keys(one.place).length > 0);
+  const isNamed =
+    stacks.length === 1 &&
+    drill.compose !== undefined &&
+    (isPlaced || (typeof drill.compose === 'object' && !Array.isArray(drill.compose)));
   return {
     base,
     projectName: isNamed ? stacks[0]?.name : undefined,

@@ -10,21 +10,21 @@ import { systemReason } from '../../../support/system-error.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import { copyFiles, type HostFile } from '../../deploy/host-files.ts';
 import { NO_SERVERS } from '../../deploy/reach.ts';
-import { servicesOf, type Session } from '../../deploy/session.ts';
+import type { Session } from '../../deploy/session.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { orTestFile, testFilesOf } from '../../../project/compose/test-files.ts';
 import type { JobStep } from '../../../project/drill-file/job-fields.ts';
-import { isOfHost } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import { readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { readBroughtAlong } from '../../scripts/brought-along.ts';
 import { type ManagerContainer, withManagerContainer } from '../../scripts/manager-container.ts';
 import { interpreterOf } from '../../scripts/interpreter.ts';
 import { findPlaced } from '../../scripts/placed.ts';
-import { findJobStart } from './host-calls.ts';
+import { findJobStart, listHostCalls } from './host-calls.ts';
 import type { JobOutput } from './output.ts';
 import { findProjectRoot, listProjectFiles } from './project-files.ts';
+import { findPlacedMounts, listBindSources, mountPlaced, type PlacedMount } from './placed-mounts.ts';
 import { registerSecrets } from './secrets.ts';
+import { blameUnmet, listUnmet, type Unmet } from './unmet.ts';
 import { fieldPath } from '../../../support/field-path.ts';
 
 type ScriptFields = Extract<JobStep, { run: string }>;
@@ -48,6 +48,9 @@ export interface PlannedScript extends ScriptContext {
   readonly directory: string;
   /** Whether it reads its first argument, and the drill gives it none. */
   readonly lacksArguments: boolean;
+  readonly mounts: readonly PlacedMount[];
+  /** @param variables the names of those that it gets */
+  readonly listUnmet: (variables: readonly string[]) => Unmet[];
 }
 
 /** @throws DrillError `usage` for a file that is missing */
@@ -78,9 +81,20 @@ export async function planScript(
   }
   const root = await findProjectRoot(base);
   const top = root ?? dirname(from);
-  const include = (path: string): string | undefined => (isWithin(path, top) ? readIfText(path) : undefined);
-  const start = findJobStart({ file: from, text, project: dirname(base), root: top, storage, include });
+  const placed = Object.fromEntries(
+    Object.entries(fields.place).flatMap(([path, one]) =>
+      typeof one === 'string' ? [[path, resolvePath(base, one)]] : [],
+    ),
+  );
+  const script = { file: from, text, project: dirname(base), root: top, storage, placed, stacks };
+  const start = findJobStart(script);
   const path = (await findPlaced(from, fields, base)) ?? from;
+  const paths = [
+    ...storage,
+    ...Object.keys(fields.place),
+    ...listBindSources(stacks),
+    ...testFilesOf(stacks).map((one) => one.path),
+  ];
   return {
     ...context,
     fields,
@@ -89,6 +103,8 @@ export async function planScript(
     argv: [...interpreterOf(basename(from), text), path],
     directory: (await findPlaced(start, fields, base)) ?? start,
     lacksArguments: fields.arguments === undefined && readsArgument(text),
+    mounts: findPlacedMounts(placed, stacks),
+    listUnmet: (variables) => listUnmet(text, listHostCalls(script), { base, root: top, variables, paths }),
   };
 }
 
@@ -121,9 +137,10 @@ function requireRunnable(written: string, text: string): void {
 /** @throws DrillError `backup-job-failed`, a finding */
 export async function runScript(session: Session, script: PlannedScript, output: JobOutput): Promise<void> {
   const { fields, argv, directory } = script;
+  const variables = variablesOf(session, script);
   const container: ManagerContainer = {
     program: 'unattended.py',
-    settings: { argv, arguments: fields.arguments ?? [], variables: variablesOf(session, script) },
+    settings: { argv, arguments: fields.arguments ?? [], variables },
     packages: fields.packages,
     paths: await copyToManager(session, script),
     reach: session.reach ?? NO_SERVERS,
@@ -139,8 +156,9 @@ export async function runScript(session: Session, script: PlannedScript, output:
         node: name,
         output: running.stderr(),
       });
-    if (exitCode !== 0 && script.lacksArguments) throw output.failure(exitCode, LACKS_ARGUMENTS);
-    output.requireSuccess(exitCode);
+    if (exitCode === 0) return output.requireSuccess(exitCode);
+    const failure = output.failure(exitCode, script.lacksArguments ? LACKS_ARGUMENTS : undefined);
+    throw blameUnmet(failure, script.listUnmet(Object.keys(variables)));
   });
 }
 
@@ -156,14 +174,12 @@ const variablesOf = ({ env }: Session, { projectName }: ScriptContext): Session[
 /** @returns the paths of the node that the script has to see */
 async function copyToManager(
   session: Session,
-  { fields, base, root, file, storage, envFiles }: PlannedScript,
+  { fields, base, root, file, storage, envFiles, mounts }: PlannedScript,
 ): Promise<string[]> {
   const { swarm, stacks } = session;
   // The services are running on these, so nothing may overwrite them.
   const inUse = [
-    ...servicesOf(session)
-      .flatMap(({ mounts }) => mounts)
-      .flatMap(({ kind, source }) => (kind === 'bind' && !isOfHost(source) ? source : [])),
+    ...listBindSources(stacks),
     ...stacks.flatMap(({ secrets, configs }) => [...secrets, ...configs].flatMap((one) => one.file ?? [])),
   ];
   const ofProject =
@@ -180,9 +196,12 @@ async function copyToManager(
   const placed = await readBroughtAlong(fields, { base, stacks, stores: storage, field: 'backup' });
   const files = [...ofProject, ...named.map((path) => ({ path, from: path })), ...placed.files, file];
   await registerSecrets(files, Object.values(placed.values));
+  const [node] = swarm.nodes as readonly [Node];
+  await mountPlaced(node, mounts);
+  const isLive = ({ path }: HostFile): boolean => mounts.some(({ target }) => isWithin(path, target));
   await copyFiles(
-    swarm.nodes[0] as Node,
-    [...new Map(files.map((one) => [one.path, one])).values()],
+    node,
+    [...new Map(files.filter((one) => !isLive(one)).map((one) => [one.path, one])).values()],
     placed.values,
   );
   const paths = [

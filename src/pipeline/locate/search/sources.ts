@@ -17,6 +17,8 @@ export interface Sources {
   readonly missing?: string;
   /** What may have the dumps: `directory /backup has 3 rar files, which can not be read`. */
   readonly instead?: string | undefined;
+  /** Set if a drill runs the job, and so sees whether a server ran while its files were copied. */
+  readonly isOfJob?: true;
   /** Where a volume of another stack is, if all of a node is backed up. */
   readonly ofAnother?: string;
   /** The services of all projects in the backup's manifests. */

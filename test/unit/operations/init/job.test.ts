@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { initDrill } from '../../../../src/operations/init/init.ts';
+import { TEST_KEY } from '../../../../src/operations/init/job/test-values.ts';
 import { BackupDrill } from '../../../../src/project/drill-file/definition.ts';
 import { readText } from '../../../../src/support/read-text.ts';
 import { createJobProject } from '../../../support/job-project.ts';
@@ -93,6 +94,15 @@ test.for([
     `if [ -n "$1" ]; then TO="$1"; else TO=/out; fi; [ -d "$TO" ] || TO="$PWD/$TO"
     sh -c pg_dump >"$TO/db.sql"; cp -a /data/uploads "$TO/"`,
     [{ directory: '/mnt/nas' }, '/db.sql', '/uploads'],
+  ],
+  [
+    `pg_dump >/out/db.sql; cp -a /data/uploads /out/; [[ -n $NAS ]] && rsync -a /out/ "$NAS"
+    if [ -n "\${BUCKET:-}" ] && true; then aws s3 sync /out "s3://$BUCKET"; fi`,
+    [{ directory: '/mnt/nas' }, '/db.sql', '/uploads'],
+  ],
+  [
+    `pg_dump >/out/db.sql; cp -a /data/uploads /out/; if [ -n "$RESTIC_PASSWORD" ]; then aws s3 sync /out s3://shop; fi`,
+    [{ directory: 's3://shop' }, '/db.sql', '/uploads'],
   ],
 ] as const)('follows the data through a sidecar that runs %s', async ([script, [from, postgres, files]]) => {
   const { drill, todos, file } = await inSidecar(script, { environment: { RESTIC_PASSWORD: 'hidden' } });
@@ -204,6 +214,11 @@ test.for([
     ['restore.db'],
   ],
   [
+    'a bucket that an env file may name',
+    'export $(cat /e); pg_dump >/out/db.sql; cp -a /data/uploads /out/; [ -n "$B" ] && aws s3 sync /out "s3://$B"',
+    ['from'],
+  ],
+  [
     'the remote of rclone',
     'pg_dump >/out/db.sql; cp -a /data/uploads /out/; rclone sync /out b2:shop',
     ['from'],
@@ -312,6 +327,22 @@ async function inClone(script: string, compose: object = {}, files: Readonly<Rec
   return drill;
 }
 
+test("follows a bind mount that the script knows by production's path, and the copy of a stopped data store", async () => {
+  const services = { chat: { image: 'mongo:8', volumes: ['./chat:/data/db'] } };
+  const script = 'cd /opt/shop; docker compose stop; tar cf /mnt/nas/all.tar /opt/shop/chat';
+  expect(await inClone(script, { services, volumes: {} })).toMatchObject({
+    backup: { place: { '/opt/shop': '..' } },
+    restore: { './chat': { files: '/all.tar/opt/shop/chat' } },
+  });
+});
+
+test('takes no service for a sidecar because its project is called backup', async () => {
+  const services = { db: DB, web: { build: '.' } };
+  expect(await inClone(DUMPS, { name: 'backup', services }, { Dockerfile: 'FROM web' })).not.toHaveProperty(
+    'leave-out',
+  );
+});
+
 test.for([
   ['docker compose exec -T db pg_dump', { compose: '../compose.yml' }],
   ['docker compose -p live exec -T db pg_dump', { compose: { live: '../compose.yml' } }],
@@ -339,9 +370,20 @@ test.for<[string, object, Record<string, string>, object, string?]>([
   ],
   [
     'a value in the file for a required variable that the example leaves empty',
-    withDb({ environment: { KEY: '${KEY:?}' } }),
-    { '.env.example': 'KEY=' },
-    { 'env-files': { '../.env': ['../.env.example', { KEY: 'TODO-value' }] } },
+    withDb({ environment: { SITE: '${SITE:?}', APP_KEY: '${APP_KEY}' } }),
+    { '.env.example': 'SITE=' },
+    { 'env-files': { '../.env': ['../.env.example', { SITE: 'TODO-value' }] }, env: { APP_KEY: TEST_KEY } },
+  ],
+  [
+    'a question for what the script requires from outside, and for an env file that it sources',
+    {},
+    { 'own.env': 'OWN=1' },
+    {
+      'env-files': { '../secrets.env': 'TODO-file' },
+      env: { AGE_KEY: 'TODO-value', DB_PASSWORD: 'only-for-tests' },
+    },
+    `. ./secrets.env; . ./own.env; [ -f local.env ] && . ./local.env; TO=/mnt
+    : "\${AGE_KEY:?}" "\${DB_PASSWORD:?}" "\${OWN:?}" "\${TO:?}" "$OPTIONAL"; docker compose exec db pg_dump`,
   ],
   [
     'the example in place of a file that git ignores',

@@ -30,6 +30,7 @@ test.for([
 test.for([
   ['pg_dump: error: could not translate host name "dbb" to address: Name or service not known', 1, true],
   ['Error response from daemon: No such container: shop_db', 1, true],
+  ['/shop/.env: line 20: Foods: command not found', 127, true],
   ['sh: 1: pg_dump: not found', 127, false],
 ] as const)('stays red after %s, without advice about servers', ([printed, exitCode, hasScript]) => {
   expect(fail(printed, exitCode, hasScript)).toMatchObject({

@@ -1,0 +1,45 @@
+// A script that knows its project by production's path finds the services' bind mounts there, with their data.
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { createJobProject } from '../support/job-project.ts';
+import { needs } from '../support/needs.ts';
+import { MAIN } from '../support/program.ts';
+
+const { home, write } = await createJobProject();
+
+test('is green on both nights, and inconclusive without a file of the host', needs('root'), async () => {
+  const volumes = ['./uploads:/uploads', './photos:/photos'];
+  await write('compose.yml', {
+    services: { web: { image: 'python:3.13-slim', init: true, command: 'sleep infinity', volumes } },
+  });
+  await write('uploads/readme', 'from git');
+  await write('token', 'made-up');
+  await write(
+    'backup.sh',
+    `#!/bin/bash
+set -eu
+cat /etc/shop/token >/dev/null
+cd /opt/live
+docker compose exec -T web true
+tar -cf "/mnt/nas/uploads-$(date +%F).tar" uploads
+docker run --rm -v /opt/live/photos:/in -v /mnt/nas:/out python:3.13-slim tar -cf "/out/photos-$(date +%F).tar" -C /in .
+`,
+  );
+  const drill = (place: object) => ({
+    compose: '../compose.yml',
+    seed: [{ in: 'web', command: 'echo changed >/uploads/readme; echo 1 >/photos/cat' }],
+    backup: { run: '../backup.sh', place: { '/opt/live': '..', ...place } },
+    from: { directory: '/mnt/nas' },
+    restore: { './uploads': { files: '/uploads-*.tar/uploads' }, './photos': { files: '/photos-*.tar/' } },
+  });
+  await write('drills/placed.drill.yml', drill({ '/etc/shop/token': '../token' }));
+  await write('drills/lacking.drill.yml', drill({}));
+  const { all } = await execa(process.execPath, [MAIN, 'run', '--jobs', '2'], {
+    cwd: home,
+    reject: false,
+    all: true,
+  });
+  expect(all).toMatch(/^recovered: placed:/m);
+  expect(all).toMatch(/^inconclusive: lacking: the lab does not have \/etc\/shop\/token/m);
+  expect(all).toContain('`place: { /etc/shop/token: … }`');
+});

@@ -1,0 +1,41 @@
+// A script of the host that fails for lack of what only production has is inconclusive. Any other failure stays red.
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { listHostCalls } from '../../../../../src/pipeline/backup/job/host-calls.ts';
+import { JobOutput } from '../../../../../src/pipeline/backup/job/output.ts';
+import { blameUnmet, listUnmet } from '../../../../../src/pipeline/backup/job/unmet.ts';
+import { createJobProject } from '../../../../support/job-project.ts';
+
+const { home, write } = await createJobProject();
+await write('own.env', 'OWN=1');
+
+function fail(text: string, printed: string): unknown {
+  const calls = listHostCalls({ file: join(home, 'job.sh'), text, project: home });
+  const provided = { base: join(home, 'drills'), root: home, variables: ['GIVEN'], paths: ['/mnt/nas'] };
+  const output = new JobOutput('the job');
+  output.set('manager-1', printed);
+  return blameUnmet(output.failure(1), listUnmet(text, calls, provided));
+}
+
+test.for([
+  [': "${DATABASE_URL:?is required}"', 'job.sh: line 1: DATABASE_URL: is required', '`env: { DATABASE_URL:'],
+  ['DB="${DB}"; [ -n "$DB" ] || exit 1', 'Set DB first', '`env: { DB:'],
+  ['. ./secrets.env', 'job.sh: line 1: ./secrets.env: No such file', '`env-files: { ../secrets.env:'],
+  ['[ -s ~/.config/key ] || exit 1', 'no key in /root/.config/key.', '`place: { /root/.config/key:'],
+  ['export RESTIC_PASSWORD_FILE=/etc/pw; restic init', 'Fatal: /etc/pw does not exist', '`place: { /etc/pw:'],
+] as const)('is inconclusive for %s', ([text, printed, line]) => {
+  expect(fail(text, printed)).toMatchObject({ blame: 'lab', hint: expect.stringContaining(line) as string });
+});
+
+test.for([
+  ['pg_dump "$DATABASE_URL"', 'pg_dump: error: permission denied'],
+  ['pg_dump "$DATABASE_URL"', '+ echo DATABASE_URL\npg_dump: error: permission denied'],
+  ['. ./own.env; echo "$GIVEN $OWN ${OTHER:-1}"', 'GIVEN, OWN or OTHER in ./own.env is wrong'],
+  ['SIZE=$(wc -c <x); [ "$SIZE" -gt 0 ]', 'SIZE is 0'],
+  ['test -s /mnt/nas/db.sql', '/mnt/nas/db.sql is empty'],
+  ['mkdir /staging; test -s /staging/db.sql', '/staging/db.sql is empty'],
+  ['docker exec web tar c /srv/uplods', 'tar: /srv/uplods: No such file'],
+  ['tar c uplods', 'tar: uplods: No such file'],
+] as const)('stays red for %s, which prints %s', ([text, printed]) => {
+  expect(fail(text, printed)).toMatchObject({ blame: 'finding' });
+});
