@@ -20,6 +20,7 @@ import {
   unknownLocation,
   whyUnknown,
 } from './locations.ts';
+import { isSqlite } from './sqlite.ts';
 import { readTransfers } from './transfers.ts';
 import { View } from './view.ts';
 
@@ -41,12 +42,14 @@ export interface JobSources {
   readonly stores: readonly Store[];
   /** Whether the job shows where some data goes, and no command of it reads this place. */
   readonly isUnsaved: (place: Pick<DataPlace, 'kind' | 'name'>) => boolean;
+  /** The paths of the SQLite databases in the backup. */
+  readonly sqlite: ReadonlyMap<Location, string>;
   /** Returns the `from` of a path that is in another store than the first. */
   readonly ownFrom: (path: string) => object | undefined;
 }
 
 const UNKNOWN =
-  'where the job writes: a path, a volume, `user@host:/path` or `s3://bucket`. For a repository, write `restic` or `borg` instead of `directory`';
+  'where the job writes: a path, a volume, `user@host:/path` or `s3://bucket`. For a repository, write `restic` or `borg` instead of `directory`. If a variable or a configuration file tells the job, set that under `env` or `place`, too';
 
 const KEY = 'a file with the test key that decrypts the backup; or `passphrase-file` instead of `key`';
 
@@ -59,6 +62,7 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
   const origins = [
     ...primariesOf(stack).flatMap((server) => [dumpLocation(server, 'data'), dumpLocation(server, 'roles')]),
     ...places.map((place) => placeLocation(place, stack)),
+    ...transfers.map(({ source }) => source).filter(isSqlite),
   ];
   const computed = steps.flatMap(({ calls, service }) => {
     const view = View.of(service, stack);
@@ -107,8 +111,13 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
   const isUnsaved: JobSources['isUnsaved'] = (place) =>
     (first !== undefined || doubt !== undefined) &&
     !ends.get(placeLocation(place, stack))?.length &&
+    // It may save a part.
+    !transfers.some(({ source }) => isInside(source, placeLocation(place, stack))) &&
     sources.folderOf(place) === undefined;
-  return { sources, stores, isUnsaved, ownFrom };
+  const sqlite = new Map(
+    [...saved].flatMap(([origin, [one]]) => (isSqlite(origin) && one ? [[origin, one.path] as const] : [])),
+  );
+  return { sources, stores, isUnsaved, sqlite, ownFrom };
 }
 
 const isArchive = (path: string): boolean => isTar(path) || isCalledZip(path);

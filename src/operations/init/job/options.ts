@@ -19,7 +19,7 @@ const KNOWN = {
   s3cmd:
     'f q r v c= access_key= acl-private config= delete-removed exclude= force host= host-bucket= quiet recursive region= secret_key= storage-class=',
   rclone:
-    'q v P bwlimit= checkers= checksum config= exclude= fast-list include= log-file= log-level= progress quiet retries= transfers= verbose',
+    'q v P bwlimit= checkers= checksum config= exclude= fast-list include= log-file= log-level= progress quiet retries= s3-no-check-bucket transfers= verbose',
   tar: `a c h j p v z J S f= C= I= X= acls auto-compress bzip2 create dereference directory= exclude= exclude-caches exclude-from= exclude-vcs
     file= gzip ignore-failed-read numeric-owner one-file-system preserve-permissions remove-files sparse use-compress-program= verbose
     warning= xattrs xattrs-include= xz zstd`,

@@ -16,6 +16,7 @@ import { findJobStep, type JobStep } from './find-job.ts';
 import { readJobSources, type Store } from './job-sources.ts';
 import { isInside, placeLocation } from './locations.ts';
 import { findPings } from './pings.ts';
+import { proposeSqlite } from './sqlite.ts';
 import { isPlainPlace, proposeUnsaved } from './unsaved-entries.ts';
 import { isPassword, proposePassword, proposeValues, TEST_KEY, testValueOf } from './test-values.ts';
 
@@ -42,7 +43,7 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
     ...step,
     service: step.service && allNamed(stack.services, step.service.name)[0],
   }));
-  const { sources, stores, isUnsaved, ownFrom } = readJobSources(steps, stack, base);
+  const { sources, stores, isUnsaved, sqlite, ownFrom } = readJobSources(steps, stack, base);
   const tool = stores.map(({ field }) => field).find((field) => field === 'restic' || field === 'borg');
   const password = tool ? proposePassword(steps, tool, stack, base) : {};
 
@@ -107,8 +108,10 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
   );
   const together = proposeUnsaved(unsaved, choices);
   const others = places.filter((one) => !(together && unsaved.includes(one)));
+  const saved = proposeRestore(stack, sources, others, choices);
+  const taken = [...saved, ...(together ?? [])].map(({ name = '' }) => name);
   const restore = [
-    ...proposeRestore(stack, sources, others, choices).map((entry) => {
+    ...[...proposeSqlite(sqlite, stack, taken), ...saved].map((entry) => {
       const from = ownFrom(String(Object.values(entry.value as object)[0]));
       return from ? { ...entry, value: { ...(entry.value as object), from } } : entry;
     }),

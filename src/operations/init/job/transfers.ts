@@ -19,6 +19,7 @@ import {
 } from './locations.ts';
 import { readArguments } from './options.ts';
 import { ownCommandOf, readMounted } from '../../../project/sidecars/mounted-files.ts';
+import { readSqlite } from './sqlite.ts';
 import { View } from './view.ts';
 
 /** @param output where the standard output of the script goes @returns them in the order of the script */
@@ -81,6 +82,7 @@ function readCall(context: JobCommand): Transfer[] {
     return readTransfers(calls, inner, stack, stdout);
   }
   if (call.program === 'restic' || call.program === 'borg') return readSnapshot(context, call.program);
+  if (call.program === 'sqlite3') return readSqlite(context);
   if (call.program === 'tar') return readTar(context);
   if (call.program === 'zip') return readZip(context);
   if (call.program === 'rm') return readRemoval(context);

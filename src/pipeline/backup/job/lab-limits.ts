@@ -9,6 +9,8 @@ const MAIL = /\b(?:mailx?|s-nail|mutt|sendmail|[ms]smtp): .*(?:not found|cannot|
 const OF_CURL =
   /curl: \(\d+\) (?:Could not resolve host: (?<name>[\w-]+)|Failed to connect to (?<address>(?!127\.)[\d.]+ port \d+)|Resolving timed out)/;
 
+const OF_REGISTRY = /Error response from daemon: Get "https:\/\/[^/"]+\/v2\/"/;
+
 /** What apk and apt say without their package lists. */
 const NOT_INSTALLED = /unable to select packages|unsatisfiable constraints|Unable to locate package/;
 const NO_PACKAGES: Limit = {
@@ -34,7 +36,9 @@ interface Limit {
 export function blameLab(error: unknown, hasScript: boolean): unknown {
   if (!isFinding(error)) return error;
   const { message, node, output = '', exitCode, isOwnOutput } = error;
-  const limit = limitOfNetwork(output) ?? (hasScript ? limitOfManager(exitCode, output) : undefined);
+  const ofManager = hasScript ? limitOfManager(exitCode, output) : undefined;
+  // Docker names the image that it lacks, and then the registry that it can't reach.
+  const limit = findLackingImage(output) ? ofManager : (limitOfNetwork(output) ?? ofManager);
   if (!limit) return error;
   const { reason, hint } = limit;
   return labFailure(`${reason}, and ${message}`, { code: 'job-needs-more', node, output, isOwnOutput, hint });
@@ -55,6 +59,11 @@ function limitOfNetwork(said: string): Limit | undefined {
     return {
       reason: 'the lab cannot send mail',
       hint: "Turn the mail off with a variable under `env` in the drill file, or add `|| true` to the job's line that sends it.",
+    };
+  if (OF_REGISTRY.test(said))
+    return {
+      reason: 'the lab does not have an image that the job starts',
+      hint: 'Add it to `pulls` under `backup` in the drill file. If a service under `leave-out` has it, `docker compose up` starts that service too.',
     };
   const ofCurl = OF_CURL.exec(said)?.groups;
   const unreached =

@@ -174,6 +174,19 @@ test('reads the script of a sidecar that the host calls', async () => {
   expect(drill).not.toHaveProperty('leave-out');
 });
 
+test.for([
+  [
+    `sqlite3 /data/uploads/app.db ".backup '/tmp/app.db'"; gzip -c /tmp/app.db >/out/app-$(date +%F).db.gz`,
+    '/app-*.db.gz',
+  ],
+  ['sqlite3 -readonly /data/uploads/app.db .dump >/out/app.sql', '/app.sql'],
+  [`sqlite3 /data/uploads/app.db "VACUUM INTO '/out/app.db'"`, '/app.db'],
+] as const)('restores the SQLite database of %s', async ([script, sqlite]) => {
+  const { drill, todos } = await inSidecar(`pg_dump >/out/db.sql; ${script}`);
+  expect(drill['restore']).toMatchObject({ web: { sqlite, at: '/srv/uploads/app.db' } });
+  expect(todos).toEqual(['restore.uploads']);
+});
+
 test('gives a target in another store its own source', async () => {
   const { drill } = await inSidecar('pg_dump >/out/db.sql; aws s3 sync /data/uploads s3://media');
   expect(drill['restore']).toEqual({

@@ -4,6 +4,8 @@ import { blameLab } from '../../../../../src/pipeline/backup/job/lab-limits.ts';
 import { JobOutput } from '../../../../../src/pipeline/backup/job/output.ts';
 import { showPing } from '../../../../../src/pipeline/backup/storage/pings.ts';
 
+const NO_REGISTRY = 'Error response from daemon: Get "https://registry.example/v2/": lookup registry.example';
+
 function fail(printed: string, exitCode: number, hasScript: boolean): unknown {
   const output = new JobOutput('the job');
   output.set('manager-1', printed);
@@ -19,7 +21,8 @@ test.for([
   ['backup.sh: line 9: mail: command not found', 127, 'sends it'],
   ['backup.sh: line 9: jq: command not found', 127, '`packages`'],
   ['ERROR: unable to select packages:\n  postgresql-client (no such package)', 1, 'when you build the image'],
-  ["Unable to find image 'alpine:3' locally", 125, '`pulls: [alpine:3]`'],
+  [NO_REGISTRY, 18, 'Add it to `pulls`'],
+  [`Unable to find image 'alpine:3' locally\n${NO_REGISTRY}`, 125, '`pulls: [alpine:3]`'],
 ] as const)('is inconclusive after %s', ([printed, exitCode, line]) => {
   expect(fail(printed, exitCode, true)).toMatchObject({
     blame: 'lab',
