@@ -60,8 +60,8 @@ export async function proposeEnvFiles(
 }
 
 /**
- * Adds values where the example has none: `NAME=<yours>`, and an empty password that the stack uses. Any other
- * empty value may be meant that way.
+ * Adds values where the example has none: `NAME=<yours>`, an empty password that the stack uses, and a part of an image's name.
+ * Any other empty value may be meant that way.
  */
 export async function fillBlanks(
   file: ProposedEnvFile,
@@ -69,12 +69,14 @@ export async function fillBlanks(
 ): Promise<ProposedEnvFile> {
   if (file.example === undefined) return file;
   const written = files.map((one) => readTextSync(one)).join('\n');
+  const isWritten = (name: string, after = ''): boolean =>
+    new RegExp(String.raw`${after}\$\{?${RegExp.escape(name)}\b(?!:-)`).test(written);
   const isUsed = (name: string): boolean =>
-    new RegExp(String.raw`\$\{?${RegExp.escape(name)}\b(?!:-)`).test(written) ||
+    isWritten(name) ||
     services.some(({ database, environment }) => database !== undefined && name in environment);
   const example = parseEnvFile(await readEnvText(file.example), file.example, { dialect: 'literal' });
   const values = Object.entries(example).flatMap(([name, value]) =>
-    /^<.*>/.test(value) || (value === '' && isPassword(name) && isUsed(name))
+    /^<.*>/.test(value) || (value === '' && (isPassword(name) ? isUsed(name) : isWritten(name, 'image:.*')))
       ? [[name, valueFor(name, file)] as const]
       : [],
   );

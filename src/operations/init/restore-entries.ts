@@ -96,6 +96,10 @@ export function proposeRestore(
     const store = service.backsUp === undefined && !runsSql(service) ? dataStoreOf(service) : undefined;
     // Agents and clients have the same image, and no data.
     if (!store || service.mounts.every(({ readOnly }) => readOnly)) return [];
+    const isOwn = ({ place }: PlaceWithoutEntry): boolean =>
+      place !== undefined && isFilledByTool(service, place);
+    // Its volumes are among those that the job does not save.
+    if (sources.isOfJob && !withoutEntry.some(isOwn)) return [];
     const backups = sources.backupsOf?.(service, store.findBackups);
     const copied = withoutEntry.flatMap((one) => {
       const files = one.place && isFilledByTool(service, one.place) ? sources.folderOf(one.place) : undefined;

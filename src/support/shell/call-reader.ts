@@ -122,7 +122,8 @@ export class CallReader {
 
   #wordsOf({ wordlist }: For): string[] {
     const words = (wordlist ?? []).flatMap((word) => this.#scope.split(word));
-    return words.some((word) => /[$*?{[]/.test(word)) ? [] : words;
+    // `db-$DAY.sql` is one word, and `$(ls)` any number.
+    return words.some((word) => /^\$|[*?{[]/.test(word.replaceAll(/(?<=.)\$\?/g, ''))) ? [] : words;
   }
 
   #readLoop(loop: For, commands: Commands, place: Place): void {

@@ -1,5 +1,6 @@
 // One command of a backup job, and what it does to data.
 import { posix } from 'node:path';
+import type { SyntaxNode } from 'unbash';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { Call } from '../../../support/shell/calls.ts';
 import { type Location, unknownLocation } from './locations.ts';
@@ -10,6 +11,8 @@ export interface Transfer {
   readonly source: Location;
   readonly target: Location;
   readonly isMove?: boolean;
+  /** The branches that its command is in. */
+  readonly branches?: readonly SyntaxNode[];
 }
 
 export interface JobCommand {

@@ -13,7 +13,7 @@ import { mountedFilesOf, readIfText } from '../../../project/sidecars/mounted-fi
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
 import type { Call } from '../../../support/shell/calls.ts';
 import { findPlacedMounts, type PlacedMount } from '../../../pipeline/backup/job/placed-mounts.ts';
-import { listOuterVariables } from '../../../pipeline/backup/job/unmet.ts';
+import { listOuterVariables, type OuterVariable } from '../../../pipeline/backup/job/unmet.ts';
 import { findHere, listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
 import { findPackages } from '../fetched.ts';
 import { findRunbook } from '../find-runbook.ts';
@@ -32,8 +32,8 @@ export interface JobStep {
   /** The keys of its `place`. */
   readonly placed: readonly string[];
   readonly mounts: readonly PlacedMount[];
-  /** The variables that a script on the manager needs from outside. */
-  readonly variables: readonly string[];
+  /** The variables that a script on the manager takes from outside. */
+  readonly variables: readonly OuterVariable[];
   /** Its value in `backup`. */
   readonly entry: Entry;
 }
@@ -153,7 +153,7 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
     service: undefined,
     calls,
     mounts: findPlacedMounts(script.placed, [stack]),
-    variables: listOuterVariables(text, calls).flatMap(({ name, isRequired }) => (isRequired ? name : [])),
+    variables: listOuterVariables(text, calls),
     placed: place.map(([path = '']) => path),
     sourced: calls.flatMap(({ included }) =>
       included === undefined ? [] : (findHere(included, script) ?? []),

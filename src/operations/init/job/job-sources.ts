@@ -1,23 +1,20 @@
 // Follows each dump and volume through the commands of a backup job, to learn where its backup will have them.
 import { posix, relative } from 'node:path';
-import { isCalledEncrypted, isCalledZip, isTar } from '../../../support/file-extensions.ts';
+import { isCalledEncrypted } from '../../../support/file-extensions.ts';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { parseAddress } from '../../../project/drill-file/address.ts';
 import { type DataPlace, findData } from '../../../project/mounts/data.ts';
 import { readArchive } from '../../../pipeline/locate/search/archive.ts';
 import { primariesOf } from '../../../pipeline/locate/search/dump-jobs.ts';
 import type { Sources } from '../../../pipeline/locate/search/sources.ts';
-import type { Transfer } from './command.ts';
+import { follow, isArchive } from './follow.ts';
 import type { JobStep } from './find-job.ts';
 import {
   dumpLocation,
-  IN_ARCHIVE,
   isInside,
-  isTemporary,
   type Location,
   placeLocation,
   splitRepository,
-  unknownLocation,
   whyUnknown,
 } from './locations.ts';
 import { isSqlite } from './sqlite.ts';
@@ -108,11 +105,14 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
     },
     ...(first && { has: () => true }),
   };
+  const originals = transfers
+    .filter(({ source, isMove }) => !isMove && !transfers.some(({ target }) => isInside(source, target)))
+    .map(({ source }) => source);
   const isUnsaved: JobSources['isUnsaved'] = (place) =>
     (first !== undefined || doubt !== undefined) &&
     !ends.get(placeLocation(place, stack))?.length &&
     // It may save a part.
-    !transfers.some(({ source }) => isInside(source, placeLocation(place, stack))) &&
+    !originals.some((source) => isInside(source, placeLocation(place, stack))) &&
     sources.folderOf(place) === undefined;
   const sqlite = new Map(
     [...saved].flatMap(([origin, [one]]) => (isSqlite(origin) && one ? [[origin, one.path] as const] : [])),
@@ -120,47 +120,8 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
   return { sources, stores, isUnsaved, sqlite, ownFrom };
 }
 
-const isArchive = (path: string): boolean => isTar(path) || isCalledZip(path);
-
-/**
- * Returns where the data is when the job has ended: once for each command that reads it from its origin.
- * @param computed where a path is that begins with a value which only a run would tell. It may be absolute
- */
-function follow(origin: Location, transfers: readonly Transfer[], computed: readonly Location[]): Location[] {
-  const isComputed = (location: Location): boolean =>
-    computed.some((one) => isInside(location.replaceAll(/\$\w+/g, '$?'), one));
-  const isLocal = (location: Location): boolean => /^(?:\/|@volume)/.test(location);
-  const ends = transfers.flatMap((first, index) => {
-    if (!isInside(origin, first.source)) return [];
-    let copies = [first.target + origin.slice(first.source.length)];
-    for (const { source, target, isMove } of transfers.slice(index + 1)) {
-      const taken = copies.filter((one) => isInside(one, source));
-      const left = isMove ? copies.filter((one) => !taken.includes(one)) : copies;
-      // A script that copies a directory into itself would double them each time.
-      copies = [...left, ...taken.slice(-1).map((one) => target + one.slice(source.length))];
-    }
-    const kept = copies.filter((one) => !isTemporary(one) || (one === copies.at(-1) && isComputed(one)));
-    const end = kept.findLast((one) => !isLocal(one) && !isTemporary(one)) ?? kept.at(-1);
-    if (end === undefined) return [];
-    return isComputed(end)
-      ? unknownLocation('the job computes the path, or gets it as an argument')
-      : withoutMarks(end);
-  });
-  return [...new Set(ends)];
-}
-
-/** A restore target can lead into only one archive, which it recognises by its name. */
-function withoutMarks(location: Location): Location {
-  const [archive = '', inside = '', ...deeper] = location.split(IN_ARCHIVE);
-  if (deeper.length > 0) return unknownLocation('the job packs one archive into another');
-  const isNamed = inside === '' || isArchive(archive) || whyUnknown(archive) !== undefined;
-  return isNamed
-    ? archive + inside
-    : unknownLocation('the commands of the job do not show the name of its archive');
-}
-
-/** `$?` and `$NAME` stand for what only a run would tell. */
-const asPattern = (path: string): string => path.replaceAll(/(?:\$(?:\?|\w+))+/g, '*');
+/** `$?` and `$NAME` stand for what only a run would tell, and `TODO-name` for a variable that the user has yet to set. */
+const asPattern = (path: string): string => path.replaceAll(/(?:\$(?:\?|\w+)|TODO(?:-[a-z]+)+)+/g, '*');
 
 /** A directory is the outermost one with a fixed name that has a file of the backup. */
 function splitStores(followed: ReadonlyMap<Location, readonly Location[]>): Map<Location, Saved[]> {

@@ -14,12 +14,12 @@ const KNOWN = {
     ignore-existing include= info= inplace link-dest= links log-file= mkpath numeric-ids one-file-system partial perms progress quiet
     recursive remove-source-files rsh= rsync-path= sparse stats timeout= times update verbose xattrs`,
   scp: 'p q r v B C O c= i= l= o= F= J= P=',
-  aws: `acl= content-type= delete endpoint= endpoint-url= exact-timestamps exclude= expected-size= include= metadata= only-show-errors
+  aws: `acl= cli-connect-timeout= cli-read-timeout= content-type= delete endpoint= endpoint-url= exact-timestamps exclude= expected-size= include= metadata= only-show-errors
     profile= quiet recursive region= size-only sse= sse-kms-key-id= storage-class=`,
   s3cmd:
     'f q r v c= access_key= acl-private config= delete-removed exclude= force host= host-bucket= quiet recursive region= secret_key= storage-class=',
   rclone:
-    'q v P bwlimit= checkers= checksum config= exclude= fast-list include= log-file= log-level= progress quiet retries= s3-no-check-bucket transfers= verbose',
+    'q v P bwlimit= checkers= checksum config= create-empty-src-dirs exclude= fast-list include= log-file= log-level= progress quiet retries= s3-no-check-bucket transfers= verbose',
   tar: `a c h j p v z J S f= C= I= X= acls auto-compress bzip2 create dereference directory= exclude= exclude-caches exclude-from= exclude-vcs
     file= gzip ignore-failed-read numeric-owner one-file-system preserve-permissions remove-files sparse use-compress-program= verbose
     warning= xattrs xattrs-include= xz zstd`,

@@ -1,13 +1,14 @@
 // Proposes a drill of a backup job: what the job's commands tell is filled in, and the rest is marked.
 import { dirname } from 'node:path';
 import { allNamed } from '../../../project/compose/by-name.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
+import { shortNameOf } from '../../../lab/named/name.ts';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { withoutGuessedSidecars } from '../../../project/compose/roles.ts';
 import { findData } from '../../../project/mounts/data.ts';
 import { fullPath } from '../../../project/mounts/lookup.ts';
 import { nameInDrill } from '../../../pipeline/locate/origins/missing-entries.ts';
 import type { Choices } from '../choices.ts';
-import { DrillText, type Entry } from '../drill-text.ts';
+import { DrillText } from '../drill-text.ts';
 import { proposeLeftOut } from '../leave-out-entries.ts';
 import { findMissingEntries } from '../project-entries.ts';
 import { addSubject, addVariables, type ProposeOptions } from '../propose.ts';
@@ -18,7 +19,7 @@ import { isInside, placeLocation } from './locations.ts';
 import { findPings } from './pings.ts';
 import { proposeSqlite } from './sqlite.ts';
 import { isPlainPlace, proposeUnsaved } from './unsaved-entries.ts';
-import { isPassword, proposePassword, proposeValues, TEST_KEY, testValueOf } from './test-values.ts';
+import { proposePassword, proposeValues, proposeVariables, TEST_KEY } from './test-values.ts';
 
 interface JobOptions extends ProposeOptions {
   /** The scripts and services, in the order in which they run. */
@@ -49,18 +50,9 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
 
   const text = new DrillText(`Does the backup job of ${stack.name} save all its data?`, choices);
   addSubject(text, [{ ...options, stack }], options, undefined);
-  const ofScripts = steps
-    .flatMap((step) => step.variables)
-    .filter((name) => name !== password.variable?.name);
-  const unset = variables.flatMap(({ name, isSet }) => (isSet ? [] : name));
-  const given = [...new Set([...ofScripts, ...unset])].flatMap((name): Entry | [] => {
-    // The job may need a key in a format of its own, and would be red with another.
-    const value = ofScripts.includes(name) && !isPassword(name) ? undefined : testValueOf(name);
-    if (value !== undefined) return { name, value };
-    return ofScripts.includes(name)
-      ? { name, value: 'TODO-value', todo: 'a test value: the script needs it' }
-      : [];
-  });
+  const given = proposeVariables(variables, steps, stack).filter(
+    ({ name }) => name !== password.variable?.name,
+  );
   addVariables(text, stack, {
     ...options,
     variables: variables.filter(({ name }) => !given.some((one) => one.name === name)),
@@ -104,7 +96,9 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
     );
   const places = (await findMissingEntries(stack, sources)).filter((one) => !isStorage(nameInDrill(one)));
   const unsaved = places.filter(
-    (one) => isPlainPlace(one) && isUnsaved(one.place ?? { kind: 'bind', name: one.name }),
+    (one) =>
+      isPlainPlace(one, (service) => isMentioned(service, steps)) &&
+      isUnsaved(one.place ?? { kind: 'bind', name: one.name }),
   );
   const together = proposeUnsaved(unsaved, choices);
   const others = places.filter((one) => !(together && unsaved.includes(one)));
@@ -140,6 +134,15 @@ const isNeeded = (name: string, steps: readonly JobStep[]): boolean =>
   steps.some(({ service, calls }) =>
     service ? service.name === name : calls.some(({ words }) => words.some((word) => word.includes(name))),
   );
+
+/** Whether a command or variable of the job names the service, or its software. A job without commands may do anything. */
+function isMentioned({ name, image, inProject }: ServiceFacts, steps: readonly JobStep[]): boolean {
+  const names = [name, shortNameOf(image).replace(/db$/, ''), ...(inProject?.hosts ?? [])];
+  return steps.some(({ service, calls }) => {
+    const words = [...calls.flatMap((call) => call.words), ...Object.values(service?.environment ?? {})];
+    return calls.length === 0 || words.some((word) => names.some((one) => word.includes(one)));
+  });
+}
 
 function isOnMachine({ at }: Store, stack: StackFacts, project: string): boolean {
   const isLocalVolume =

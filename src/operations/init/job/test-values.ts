@@ -3,7 +3,14 @@ import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { isIgnored } from '../../../support/git-ignore.ts';
 import { readTextSync } from '../../../support/read-text.ts';
-import { hereOf, type ObjectFacts, type StackFacts } from '../../../project/compose/facts.ts';
+import {
+  hereOf,
+  type ObjectFacts,
+  type ServiceFacts,
+  type StackFacts,
+  type Variable,
+} from '../../../project/compose/facts.ts';
+import { placeholderOf } from '../../../project/compose/read-stack.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import {
   PASSWORD_VARIABLES,
@@ -31,6 +38,35 @@ export const testValueOf = (name: string): string | undefined =>
     : /(?:^|_)(?:SECRET|TOKEN|KEY|KEY_BASE|KEY_ID)$/.test(name)
       ? TEST_KEY
       : undefined;
+
+const NAMES_ACCOUNT = /^(?:POSTGRES_(?:USER|DB)|(?:MYSQL|MARIADB)_(?:USER|DATABASE))$/;
+
+/** Returns the lines of `env` for the variables that the scripts require, and for those of the compose files that can have any value. */
+export function proposeVariables(
+  variables: readonly Variable[],
+  steps: readonly JobStep[],
+  { services }: StackFacts,
+): Entry[] {
+  const outer = steps.flatMap((step) => step.variables);
+  const required = outer.flatMap(({ name, isRequired }) => (isRequired ? name : []));
+  const has = ({ environment }: ServiceFacts, name: string, as: RegExp): boolean =>
+    Object.entries(environment).some(([key, value]) => as.test(key) && value === placeholderOf(name));
+  // A job that spells out the database or its user needs production's name.
+  const isSharedName = (name: string): boolean =>
+    services.some((one) => one.database !== undefined && has(one, name, NAMES_ACCOUNT)) &&
+    (outer.some((one) => one.name === name) ||
+      steps.some(({ service }) => service && has(service, name, /./)));
+  const unset = variables.flatMap(({ name, isSet }) => (isSet ? [] : name));
+  return [...new Set([...required, ...unset])].flatMap((name): Entry | [] => {
+    if (isSharedName(name)) return { name, value: 'drill' };
+    // The job may need a key in a format of its own, and would be red with another.
+    const value = required.includes(name) && !isPassword(name) ? undefined : testValueOf(name);
+    if (value !== undefined) return { name, value };
+    return required.includes(name)
+      ? { name, value: 'TODO-value', todo: 'a test value: the script needs it' }
+      : [];
+  });
+}
 
 /** Proposes values for the secrets or configs that a fresh clone lacks: external ones, and those whose file git ignores. */
 export async function proposeValues(

@@ -49,10 +49,11 @@ export function readTransfers(
         ? outer.stdout
         : view.locate(file, call);
     const inner = byCaller.get(call.words)?.flatMap((one) => read(one, { stdin, stdout }));
+    const branches = call.above.filter(({ type }) => ['If', 'Case', 'AndOr'].includes(type));
     return [
       ...(inner ?? readCall({ call, view, stack, values, directories, stdin, stdout })),
       ...(target === undefined ? [] : [{ source: stdout, target }]),
-    ];
+    ].map((one) => ({ branches, ...one }));
   };
   return (byCaller.get(undefined) ?? []).flatMap((call) => read(call, output ? { stdout: output } : {}));
 }

@@ -1,6 +1,7 @@
 // Proposes the restore targets that a backup job does not save. Whether that is on purpose is one question for all of them.
 import { Alias, Scalar } from 'yaml';
 import { dataStoreOf, runsSql } from '../../../databases/recognise.ts';
+import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { isFilledByTool } from '../../../project/drill-file/is-about.ts';
 import { nameInDrill } from '../../../pipeline/locate/origins/missing-entries.ts';
 import type { PlaceWithoutEntry } from '../../../pipeline/locate/origins/sort.ts';
@@ -10,11 +11,22 @@ import type { Entry } from '../drill-text.ts';
 const ANCHOR = 'unsaved';
 const EACH = { value: 'each', note: '(ask about each one)' };
 
-/** The files of a database server are a question about its dump, and a path from a variable is one about that path. */
-export function isPlainPlace({ name, place, mend }: PlaceWithoutEntry): boolean {
+/**
+ * The files of a database server are a question about its dump, and a path from a variable is one about that path.
+ * @param mayDump whether the job may save this data store with its own tool
+ */
+export function isPlainPlace(
+  { name, place, mend }: PlaceWithoutEntry,
+  mayDump: (service: ServiceFacts) => boolean,
+): boolean {
   if (mend !== undefined || name.includes('TODO-')) return false;
   if (place?.server && runsSql(place.server)) return false;
-  return !(place && dataStoreOf(place.service) && isFilledByTool(place.service, place));
+  return !(
+    place &&
+    dataStoreOf(place.service) &&
+    isFilledByTool(place.service, place) &&
+    mayDump(place.service)
+  );
 }
 
 /** Returns undefined if each of them gets a question of its own. */

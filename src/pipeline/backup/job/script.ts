@@ -24,7 +24,7 @@ import type { JobOutput } from './output.ts';
 import { findProjectRoot, listProjectFiles } from './project-files.ts';
 import { findPlacedMounts, listBindSources, mountPlaced, type PlacedMount } from './placed-mounts.ts';
 import { registerSecrets } from './secrets.ts';
-import { blameUnmet, listUnmet, type Unmet } from './unmet.ts';
+import { ARGUMENTS, blameUnmet, listUnmet, type Unmet } from './unmet.ts';
 import { fieldPath } from '../../../support/field-path.ts';
 
 type ScriptFields = Extract<JobStep, { run: string }>;
@@ -158,7 +158,8 @@ export async function runScript(session: Session, script: PlannedScript, output:
       });
     if (exitCode === 0) return output.requireSuccess(exitCode);
     const failure = output.failure(exitCode, script.lacksArguments ? LACKS_ARGUMENTS : undefined);
-    throw blameUnmet(failure, script.listUnmet(Object.keys(variables)));
+    const unmet = script.listUnmet(Object.keys(variables));
+    throw blameUnmet(failure, script.lacksArguments ? [ARGUMENTS, ...unmet] : unmet);
   });
 }
 

@@ -9,10 +9,17 @@ import { contains, ShellScript } from '../../../support/shell/script.ts';
 import { dockerCallOf } from '../../scripts/docker-call.ts';
 
 export interface Unmet {
-  /** As the script would name it in an error. */
   readonly word: string;
+  /** How an error of the script names it. Default: as that word. */
+  readonly said?: RegExp;
   readonly hint: string;
 }
+
+export const ARGUMENTS: Unmet = {
+  word: "the script's arguments",
+  said: /\busage\b|: \$?1: /i,
+  hint: 'add them under `backup`: `arguments: [daily]`',
+};
 
 export interface OuterVariable {
   readonly name: string;
@@ -102,13 +109,13 @@ export function listUnmet(text: string, calls: readonly Call[], provided: Provid
 export function blameUnmet(error: unknown, unmet: readonly Unmet[]): unknown {
   if (!isFinding(error)) return error;
   const { message, node, output = '', isOwnOutput } = error;
-  const said = output
+  const last = output
     .split(/[\r\n]+/)
     .filter((line) => !TRACE.test(line))
     .slice(-LAST_LINES)
     .join('\n');
-  const named = unmet.find(({ word }) =>
-    new RegExp(String.raw`(?<![\w/.-])${RegExp.escape(word)}(?![\w/-]|\.\w)`).test(said),
+  const named = unmet.find(({ word, said }) =>
+    (said ?? new RegExp(String.raw`(?<![\w/.-])${RegExp.escape(word)}(?![\w/-]|\.\w)`)).test(last),
   );
   if (!named) return error;
   return labFailure(`the lab does not have ${named.word}, and ${message}`, {
@@ -116,7 +123,7 @@ export function blameUnmet(error: unknown, unmet: readonly Unmet[]): unknown {
     node,
     output,
     isOwnOutput,
-    hint: `If production has it, ${named.hint}. Otherwise the job fails there, too.`,
+    hint: `If production has that, ${named.hint}. Otherwise the job fails there, too.`,
   });
 }
 

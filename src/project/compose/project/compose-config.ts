@@ -102,8 +102,9 @@ const isQuotedIn = (output: string, variable: string): boolean =>
 /** A variable may have to be a path, a project's name, a port, a duration or a boolean. Port 0 is none. */
 const placeholdersFor = (variable: string, folder: string): string[] => [
   placeholderOf(variable),
-  '',
+  // Empty, it would turn `${DATA}/db` into a path that production does not have.
   `./${placeholderOf(variable)}`,
+  '',
   basename(folder)
     .toLowerCase()
     .replaceAll(/[^a-z\d_-]|^[_-]+/g, ''),

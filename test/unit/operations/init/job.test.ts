@@ -104,6 +104,13 @@ test.for([
     `pg_dump >/out/db.sql; cp -a /data/uploads /out/; if [ -n "$RESTIC_PASSWORD" ]; then aws s3 sync /out s3://shop; fi`,
     [{ directory: 's3://shop' }, '/db.sql', '/uploads'],
   ],
+  [
+    `DAY=$(date +%F); pg_dump >/out/db-$DAY.sql.part; tar c -C /data uploads >/out/up-$DAY.tar.part
+    for file in db-$DAY.sql up-$DAY.tar; do
+      mv /out/$file.part /out/$file; [ "$(date +%u)" = 7 ] && cp /out/$file /out/weekly/$file
+    done`,
+    [{ directory: '/mnt/nas' }, '/db-*.sql', '/up-*.tar/uploads'],
+  ],
 ] as const)('follows the data through a sidecar that runs %s', async ([script, [from, postgres, files]]) => {
   const { drill, todos, file } = await inSidecar(script, { environment: { RESTIC_PASSWORD: 'hidden' } });
   expect(file).toBe(join(home, 'drills/shop-job.drill.yml'));
@@ -261,6 +268,8 @@ test.for([
   ['tar czf "/out/$1" -C /out db.sql', 'the name of its archive'],
   ['mv /out/db.sql "$TARGET/db.sql"', 'computes the path'],
   ['mv /out/db.sql "/out/$(name-of-backup)"', 'path of the dump'],
+  ['gzip /out/*.sql', 'finds by a pattern'],
+  ['for file in $(ls /out); do mv "/out/$file" "/out/$file.old"; done', 'finds by a pattern'],
   ['mc cp /out/db.sql minio/shop; rm /out/db.sql', 'path of the dump'],
 ] as const)('guesses no path for a dump after %s', async ([command, reason]) => {
   const { drill, text } = await inSidecar(`pg_dump >/out/db.sql; ${command}`, { image: 'tools:1' });
@@ -300,6 +309,18 @@ test('asks once why the job saves none of several targets, or about each of them
   });
   expect(asked).toEqual(['restore', 'restore.uploads', 'restore.dumps']);
 });
+
+test.for([
+  ['pg_dump >/out/db.sql', { chat: undefined, dumps: { empty: 'TODO-why' } }],
+  ['pg_dump >/out/db.sql; mongodump -o /out/all', { chat: { load: 'TODO-backup' }, dumps: undefined }],
+] as const)(
+  'asks for the backup of a data store only if the job names it: %s',
+  async ([script, expected]) => {
+    const services = { chat: { image: 'mongo:8', volumes: ['dumps:/data/db'] }, backup: SIDECAR };
+    const { chat, dumps } = (await propose(script, services)).drill['restore'] as Record<string, unknown>;
+    expect({ chat, dumps }).toEqual(expected);
+  },
+);
 
 test('finds the paths of a library that a script sources from another directory', async () => {
   await write('lib/common.sh', 'ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"');
@@ -347,6 +368,12 @@ test("follows a bind mount that the script knows by production's path, and the c
     backup: { place: { '/opt/shop': '..' } },
     restore: { './chat': { files: '/all.tar/opt/shop/chat' } },
   });
+});
+
+test('writes no path for a bind mount that begins with an unset variable', async () => {
+  const services = { db: DB, web: { image: 'web', volumes: ['${DATA}/uploads:/uploads'] } };
+  const { restore } = await inClone(DUMPS, { services });
+  expect(Object.keys(restore as object)).toEqual(['db', 'TODO-data/uploads']);
 });
 
 test('takes no service for a sidecar because its project is called backup', async () => {
@@ -397,6 +424,19 @@ test.for<[string, object, Record<string, string>, object, string?]>([
     },
     `. ./secrets.env; . ./own.env; [ -f local.env ] && . ./local.env; TO=/mnt
     : "\${AGE_KEY:?}" "\${DB_PASSWORD:?}" "\${OWN:?}" "\${TO:?}" "$OPTIONAL"; docker compose exec db pg_dump`,
+  ],
+  [
+    'a name for the database only if the job takes it from the same variable',
+    withDb({ environment: { POSTGRES_DB: '${NAME}', POSTGRES_USER: '${OWNER}' } }),
+    {},
+    { env: { NAME: 'drill', OWNER: 'TODO-value' } },
+    'docker compose exec db pg_dump -U clerk "$NAME"',
+  ],
+  [
+    'a question for the tag of an image that the example leaves empty',
+    { services: { db: DB, web: { image: 'web:${TAG}' } } },
+    { '.env.example': 'TAG=' },
+    { 'env-files': { '../.env': ['../.env.example', { TAG: 'TODO-value' }] } },
   ],
   [
     'the example in place of a file that git ignores',

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listHostCalls } from '../../../../../src/pipeline/backup/job/host-calls.ts';
 import { JobOutput } from '../../../../../src/pipeline/backup/job/output.ts';
-import { blameUnmet, listUnmet } from '../../../../../src/pipeline/backup/job/unmet.ts';
+import { ARGUMENTS, blameUnmet, listUnmet } from '../../../../../src/pipeline/backup/job/unmet.ts';
 import { createJobProject } from '../../../../support/job-project.ts';
 
 const { home, write } = await createJobProject();
@@ -14,12 +14,13 @@ function fail(text: string, printed: string): unknown {
   const provided = { base: join(home, 'drills'), root: home, variables: ['GIVEN'], paths: ['/mnt/nas'] };
   const output = new JobOutput('the job');
   output.set('manager-1', printed);
-  return blameUnmet(output.failure(1), listUnmet(text, calls, provided));
+  return blameUnmet(output.failure(1), [ARGUMENTS, ...listUnmet(text, calls, provided)]);
 }
 
 test.for([
   [': "${DATABASE_URL:?is required}"', 'job.sh: line 1: DATABASE_URL: is required', '`env: { DATABASE_URL:'],
   ['DB="${DB}"; [ -n "$DB" ] || exit 1', 'Set DB first', '`env: { DB:'],
+  ['cd "$1"', 'job.sh: line 1: $1: unbound variable', '`arguments:'],
   ['. ./secrets.env', 'job.sh: line 1: ./secrets.env: No such file', '`env-files: { ../secrets.env:'],
   ['[ -s ~/.config/key ] || exit 1', 'no key in /root/.config/key.', '`place: { /root/.config/key:'],
   ['export RESTIC_PASSWORD_FILE=/etc/pw; restic init', 'Fatal: /etc/pw does not exist', '`place: { /etc/pw:'],
