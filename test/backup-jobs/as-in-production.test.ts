@@ -58,6 +58,11 @@ const DRILLS = {
     { ...loop('sh /save.sh; test ! -e /data/order || cat /missing'), restart: 'always' },
     { backup: { in: 'backup' } },
   ],
+  'weekly-loop': [
+    'compose',
+    loop('[ -n "$$(find /backups -type f -mtime -6)" ] || sh /save.sh'),
+    { backup: { in: 'backup' }, nights: 1 },
+  ],
   'loop-that-installs': [
     'compose',
     sidecar(['sh', '-c', 'apt-get install -y zip; while :; do zip -r /backups/all /data; sleep 1d; done']),
@@ -128,6 +133,7 @@ curl -fsS --data-raw done "http://kuma.example:3001/api/push/${SECRET}?status=up
     ['host-without-pings', 'inconclusive', 'the lab cannot reach monitor.example'],
     ['loop', 'recovered', ''],
     ['loop-that-fails', 'not-recovered', 'No such file'],
+    ['weekly-loop', 'recovered', ''],
     ['loop-that-installs', 'inconclusive', 'the lab cannot download packages'],
     ['cron', 'recovered', ''],
     ['cron-without-variables', 'not-recovered', 'FROM'],

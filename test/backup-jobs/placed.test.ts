@@ -10,9 +10,13 @@ const { home, write } = await createJobProject();
 test('is green on both nights, and inconclusive without a file of the host', needs('root'), async () => {
   const volumes = ['./uploads:/uploads', './photos:/photos'];
   await write('compose.yml', {
-    services: { web: { image: 'python:3.13-slim', init: true, command: 'sleep infinity', volumes } },
+    services: {
+      web: { image: 'python:3.13-slim', init: true, command: 'sleep infinity', volumes },
+      mailer: { image: 'mailer', volumes: ['./lib:/lib/own:ro'] },
+    },
   });
   await write('uploads/readme', 'from git');
+  await write('lib/common.sh', 'true');
   await write('token', 'made-up');
   await write(
     'backup.sh',
@@ -20,6 +24,7 @@ test('is green on both nights, and inconclusive without a file of the host', nee
 set -eu
 cat /etc/shop/token >/dev/null
 cd /opt/live
+. lib/common.sh
 docker compose exec -T web true
 tar -cf "/mnt/nas/uploads-$(date +%F).tar" uploads
 docker run --rm -v /opt/live/photos:/in -v /mnt/nas:/out python:3.13-slim tar -cf "/out/photos-$(date +%F).tar" -C /in .
@@ -29,6 +34,7 @@ docker run --rm -v /opt/live/photos:/in -v /mnt/nas:/out python:3.13-slim tar -c
     compose: '../compose.yml',
     seed: [{ in: 'web', command: 'echo changed >/uploads/readme; echo 1 >/photos/cat' }],
     backup: { run: '../backup.sh', place: { '/opt/live': '..', ...place } },
+    'leave-out': { mailer: 'it sends mail' },
     from: { directory: '/mnt/nas' },
     restore: { './uploads': { files: '/uploads-*.tar/uploads' }, './photos': { files: '/photos-*.tar/' } },
   });

@@ -37,11 +37,14 @@ export async function runNight(drill: JobDrill, seeded: Seeded, { isRecorded = t
   if (failure) throw failure;
 }
 
-/** A loop has begun when the application started, and may have saved it without fixtures. That was the day before. @throws as `runJobOnce` */
+/** So long ago that the loop also repeats what it saves only once a week or month. */
+const DAYS_SINCE_START = 40;
+
+/** A loop has begun when the application started, and may have saved it without fixtures. @throws as `runJobOnce` */
 export async function endFirstRounds(drill: JobDrill, seeded: Seeded): Promise<void> {
   if (drill.job.loops.length === 0) return;
   await awaitLoops(seeded.session, drill.job).catch((error: unknown) => explain(drill, seeded, error));
-  await Promise.all([seeded.calendar.advance(1), seeded.storage.takePings()]);
+  await Promise.all([seeded.calendar.advance(DAYS_SINCE_START), seeded.storage.takePings()]);
 }
 
 async function explain({ storage }: JobDrill, seeded: Seeded, error: unknown): Promise<never> {

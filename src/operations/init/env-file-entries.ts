@@ -62,10 +62,12 @@ export async function proposeEnvFiles(
 /**
  * Adds values where the example has none: `NAME=<yours>`, an empty password that the stack uses, and a part of an image's name.
  * Any other empty value may be meant that way.
+ * @param needed the variables that the backup job needs from this file
  */
 export async function fillBlanks(
   file: ProposedEnvFile,
   { files, services }: StackFacts,
+  needed: readonly string[],
 ): Promise<ProposedEnvFile> {
   if (file.example === undefined) return file;
   const written = files.map((one) => readTextSync(one)).join('\n');
@@ -75,11 +77,11 @@ export async function fillBlanks(
     isWritten(name) ||
     services.some(({ database, environment }) => database !== undefined && name in environment);
   const example = parseEnvFile(await readEnvText(file.example), file.example, { dialect: 'literal' });
-  const values = Object.entries(example).flatMap(([name, value]) =>
-    /^<.*>/.test(value) || (value === '' && (isPassword(name) ? isUsed(name) : isWritten(name, 'image:.*')))
-      ? [[name, valueFor(name, file)] as const]
-      : [],
-  );
+  const values = Object.entries(example).flatMap(([name, value]) => {
+    const isNeeded = isPassword(name) ? isUsed(name) : isWritten(name, 'image:.*');
+    if (/^<.*>/.test(value) || (value === '' && isNeeded)) return [[name, valueFor(name, file)] as const];
+    return value === '' && needed.includes(name) ? [[name, 'TODO-value'] as const] : [];
+  });
   const blanks = Object.keys(example).filter((name) => example[name] === '');
   return { ...file, values: Object.fromEntries(values), blanks };
 }

@@ -1,4 +1,7 @@
 // Proposes the entries that one project or stack adds to a drill: what to restore, expect, leave out and allow.
+import type { Target } from '../../project/drill-file/targets.ts';
+import { isWithin } from '../../project/mounts/project.ts';
+import { findData } from '../../project/mounts/data.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { describeIgnored, type ObjectFacts, type StackFacts } from '../../project/compose/facts.ts';
 import { readArchive } from '../../pipeline/locate/search/archive.ts';
@@ -116,10 +119,29 @@ export async function findMissingEntries(
 ): Promise<readonly PlaceWithoutEntry[]> {
   const names = proposeLeftOut(stack, choices).map(({ name }) => name);
   const companions = stack.services.filter(({ name }) => names.includes(name));
-  const { withoutEntry } = await sortPlaces([stack], {
-    targets: [],
-    leftOut: new Set(companions.map(({ fullName }) => fullName)),
-    isStored: async (place) => stored?.folderOf(place) !== undefined,
-  });
-  return withoutEntry;
+  const found: PlaceWithoutEntry[] = [];
+  const targets: Target[] = [];
+  for (;;) {
+    const { withoutEntry } = await sortPlaces([stack], {
+      targets,
+      leftOut: new Set(companions.map(({ fullName }) => fullName)),
+      isStored: async (place) => stored?.folderOf(place) !== undefined,
+    });
+    const added = withoutEntry.filter(
+      ({ name, place }) => (targets.length === 0 || place) && !found.some((one) => one.name === name),
+    );
+    found.push(...added);
+    // A directory that comes with the project does not stand for the mounts in it, as one from the backup does.
+    const ofProject = added.filter(
+      ({ place, isOfProject, name }) =>
+        isOfProject &&
+        place &&
+        stored?.folderOf(place) === undefined &&
+        findData(stack).some((inner) => inner.name !== name && isWithin(inner.name, name)),
+    );
+    if (ofProject.length === 0 || !stored?.isOfJob) return found;
+    targets.push(
+      ...ofProject.map(({ name, services }) => ({ kind: 'project', name, reason: '', services }) as const),
+    );
+  }
 }

@@ -19,8 +19,8 @@ import {
   findKind,
   findName,
   listNamedPaths,
-  listScriptCalls,
   listSourced,
+  readScripts,
 } from './job/deployment.ts';
 import { findJobService } from './job/find-job.ts';
 import { ALL_PROFILES, hasUnselectedProfiles } from './profiles.ts';
@@ -80,12 +80,12 @@ const asNamed = (paths: readonly string[]): string | readonly string[] =>
 
 /**
  * The same, with test values for the env files that a fresh clone lacks.
- * @param ofJob for a backup job drill, the paths that its scripts name, and those that they source
+ * @param ofJob for a backup job drill, the paths that its scripts name, those that they source, and the variables that they need
  */
 export async function readAsCloned(
   paths: readonly string[],
   options: SubjectOptions,
-  ofJob?: Readonly<Record<'named' | 'sourced', readonly string[]>>,
+  ofJob?: Readonly<Record<'named' | 'sourced' | 'needed', readonly string[]>>,
 ): Promise<Subject> {
   const { files, folder } =
     options.kind === 'stack'
@@ -104,7 +104,11 @@ export async function readAsCloned(
   const proposed = await proposeEnvFiles({ required, optional }, { isForJob: ofJob !== undefined });
   try {
     const subject = await readSubject(paths, { ...options, testEnvFiles: proposed });
-    const testEnvFiles = await Promise.all(proposed.map((one) => fillBlanks(one, subject.stack)));
+    const testEnvFiles = await Promise.all(
+      proposed.map((one) =>
+        fillBlanks(one, subject.stack, ofJob?.named.includes(one.path) ? ofJob.needed : []),
+      ),
+    );
     const hasBlanks = testEnvFiles.some(({ values }) => Object.keys(values).length > 0);
     return hasBlanks ? await readSubject(paths, { ...options, testEnvFiles }) : { ...subject, testEnvFiles };
   } catch (error) {
@@ -124,7 +128,7 @@ export async function readWithJob(
   given: SubjectOptions,
   { job, project }: { readonly job: readonly string[]; readonly project: string },
 ): Promise<Subject> {
-  const calls = listScriptCalls(job, project);
+  const { calls, needed } = readScripts(job, project);
   const kind = given.kind ?? findKind(calls);
   const envFile = findEnvFile(calls);
   const options = {
@@ -136,6 +140,7 @@ export async function readWithJob(
   const first = await readAsCloned(paths, options, {
     named: listNamedPaths(calls, project),
     sourced: listSourced(calls, project),
+    needed,
   });
   const found = given.name === undefined ? findName(calls, first.stack) : undefined;
   const name = found === first.stack.name ? undefined : found;

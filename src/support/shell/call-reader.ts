@@ -2,15 +2,17 @@
 import { posix } from 'node:path';
 import type { Command, For, SyntaxNode, Word } from 'unbash';
 import type { Call, CallOptions } from './calls.ts';
-import { needsUnset } from './conditions.ts';
+import { branchesOf, isLeftOut, returnsEarly } from './conditions.ts';
 import { isArgument, Scope } from './scope.ts';
-import { contains, enclosing, type Located, nameOf, ShellScript } from './script.ts';
+import { enclosing, type Located, nameOf, ShellScript } from './script.ts';
 import { scriptIn, scriptPathIn, SOURCES, withoutWrappers, WRAPPERS } from './started.ts';
 
 const DECLARES = ['export', 'readonly', 'local', 'declare'];
 const DEEPEST_SHELL = 3;
 /** Functions and loops multiply the calls. Beyond this number, they are no longer followed. */
 const MOST_CALLS = 20_000;
+const MOST_ENTERED = 50;
+const MOST_ARGUMENTS = 200;
 
 type Commands = readonly Located<Command>[];
 
@@ -45,17 +47,24 @@ export class CallReader {
   }
 
   #readAll(commands: Commands, place: Place): void {
+    const scope = this.#scope;
     const calls = new Map<unknown, Call>();
     const repeated = new Set<SyntaxNode>();
+    const outer = scope.branches;
     for (const located of commands) {
       if (located.above.some((node) => repeated.has(node))) continue;
-      if (this.#options.asRun && needsUnset(located, this.#scope)) continue;
+      const own = branchesOf(located).filter((one) => !place.entered.includes(one) && !outer.includes(one));
       const loop = this.#findLoop(located, place);
+      scope.moveTo([...outer, ...own.slice(0, loop && own.indexOf(loop))]);
       if (loop) {
         repeated.add(loop);
         this.#readLoop(loop, commands, place);
-      } else calls.set(located.node, this.#readOne(located, calls.get(commandBefore(located)), place));
+      } else if (!(this.#options.asRun && isLeftOut(located, scope))) {
+        calls.set(located.node, this.#readOne(located, calls.get(commandBefore(located)), place));
+        if (this.#options.asRun && returnsEarly(located, scope)) break;
+      }
     }
+    scope.moveTo(outer);
   }
 
   #readOne(located: Located<Command>, pipedFrom: Call | undefined, place: Place): Call {
@@ -84,7 +93,7 @@ export class CallReader {
     const scope = this.#scope;
     if (included === undefined) return this.read(text, place);
     using _source = scope.save((name) => name === 'BASH_SOURCE');
-    scope.set('BASH_SOURCE', included);
+    scope.values.set('BASH_SOURCE', included);
     if (SOURCES.test(program)) return this.read(text, place);
     const args = words.slice(words.findIndex((word) => posix.resolve(folder, word) === included) + 1);
     const inner = new CallReader(scope.folder, {
@@ -102,13 +111,14 @@ export class CallReader {
   #readFunction(call: Call, place: Place): void {
     const [name = '', ...args] = call.words;
     const { node, body } = this.#functions.get(name) ?? {};
-    if (!node || !body || place.entered.includes(node) || this.calls.length > MOST_CALLS) return;
+    const isTooMuch = this.calls.length > MOST_CALLS || place.entered.length > MOST_ENTERED;
+    if (!node || !body || place.entered.includes(node) || isTooMuch) return;
     const locals = body
       .flatMap((one) => (/^(?:local|declare)$/.test(nameOf(one.node)) ? one.node.args : []))
       .map((word) => (word.type === 'Assignment' ? word.name : word.value));
     using _locals = this.#scope.save((one) => isArgument(one) || locals.includes(one));
-    for (const local of locals) this.#scope.set(local, undefined);
-    this.#scope.arguments = args;
+    for (const local of locals) this.#scope.values.delete(local);
+    this.#scope.arguments = args.slice(0, MOST_ARGUMENTS);
     this.#readAll(body, { ...place, outer: call, entered: [...place.entered, node] });
   }
 
@@ -131,9 +141,9 @@ export class CallReader {
     const words = this.#wordsOf(loop);
     for (const [index, word] of words.entries()) {
       if (this.calls.length > MOST_CALLS) return;
-      // A value from a branch of one round would keep that branch from setting it in the next.
+      // What a branch of one round has set would outlast that branch in the next.
       using _round = this.#scope.save(() => index < words.length - 1);
-      this.#scope.set(loop.name.value, word);
+      this.#scope.values.set(loop.name.value, word);
       this.#readAll(body, { ...place, entered: [...place.entered, loop] });
     }
   }
@@ -179,36 +189,38 @@ export class CallReader {
     return !argument.includes('$') && branch.pattern.every(differs);
   }
 
-  #remember({ program, words, assignments }: Call, located: Located<Command>, { entered }: Place): void {
+  #remember(
+    { program, words, assignments, included }: Call,
+    located: Located<Command>,
+    { entered }: Place,
+  ): void {
     const scope = this.#scope;
     this.#hasShifted ||=
       (program === 'shift' || words.join(' ').startsWith('set --')) &&
       !enclosing(located, 'Case', 'Function');
     scope.hasUnseen ||=
       /^(?:eval|read|getopts)$/.test(program) ||
+      (SOURCES.test(program) && included === undefined) ||
       (program === 'export' && located.node.args.some((one) => one.type === 'Word' && /[$`]/.test(one.text)));
-    const isNested = located.above.some((node) => !entered.includes(node) && maySkip(node, located.node));
+    const isNested = branchesOf(located).some((node) => !entered.includes(node));
     if (this.#options.asRun && program === 'shift' && !isNested)
       scope.arguments = scope.arguments.slice(Number(words[1] ?? 1));
     // `if [ $# -gt 0 ]; then FILE=$1; else …` takes the other branch.
     const lacksArgument = (): boolean =>
       this.#options.asRun === true && scope.arguments.length === 0 && assignsArgument(located.node);
     if ((program === '' || DECLARES.includes(program)) && !(isNested && lacksArgument()))
-      for (const { name, value } of assignments)
-        // A later value in a branch holds only with an option, or in some case.
-        if (!isNested || !scope.values.has(name)) scope.set(name, value);
+      for (const { name, value } of assignments) scope.set(name, value);
+    // `: "${DIR:=/backups}"`
+    for (const [index, { text }] of program === ':' ? located.node.args.entries() : []) {
+      const [, name] = /^"?\$\{(\w+):?=.*\}"?$/.exec(text) ?? [];
+      if (name) scope.set(name, words[index + 1]);
+    }
     const to =
       program === 'cd' ? words.findLast((word, index) => index > 0 && !word.startsWith('-')) : undefined;
     if (to !== undefined && !to.includes('$') && !enclosing(located, 'CommandExpansion'))
       scope.folder = posix.resolve(scope.folder, to);
   }
 }
-
-/** Whether a run may leave out this command of the node. */
-const maySkip = (node: SyntaxNode, command: Command): boolean =>
-  node.type === 'AndOr'
-    ? node.commands.slice(1).some((one) => contains(one, command))
-    : ['If', 'Case', 'While', 'For', 'Function'].includes(node.type);
 
 const assignsArgument = ({ prefix }: Command): boolean =>
   prefix.some((one) => one.type === 'Assignment' && /^\w+="?\$\{?[1-9]\}?"?$/.test(one.text));

@@ -1,6 +1,6 @@
 // What the words of a script stand for at one place in it: its variables, arguments and working directory.
 import { posix } from 'node:path';
-import type { Assignment, CommandArgument, CommandExpansionPart, Word } from 'unbash';
+import type { Assignment, CommandArgument, CommandExpansionPart, SyntaxNode, Word } from 'unbash';
 import { expandWord, type Unexpanded } from './expand.ts';
 import { nameOf } from './script.ts';
 
@@ -17,6 +17,8 @@ export class Scope {
   /** Set once a command may have given any variable a value: `export $(cat .env)`, or `read`. */
   hasUnseen = false;
   readonly #knowsArguments: boolean;
+  /** The branches that the place is in, each with the values from before it set a variable. */
+  readonly #open: { readonly branch: SyntaxNode; readonly before: Map<string, string | undefined> }[] = [];
 
   /** @param options.knowsArguments whether `values` has all arguments, so that `"$@"` is known */
   constructor(
@@ -42,7 +44,20 @@ export class Scope {
     return this.#lookUp(name) === undefined && (isArgument(name) || !this.hasUnseen);
   }
 
+  get branches(): SyntaxNode[] {
+    return this.#open.map(({ branch }) => branch);
+  }
+
+  /** What a branch has changed holds only in it. A variable that had no value before keeps the new one. */
+  moveTo(branches: readonly SyntaxNode[]): void {
+    const differs = this.#open.findIndex(({ branch }, index) => branch !== branches[index]);
+    for (const { before } of differs < 0 ? [] : this.#open.splice(differs).reverse())
+      for (const [name, value] of before) if (value !== undefined) this.values.set(name, value);
+    for (const branch of branches.slice(this.#open.length)) this.#open.push({ branch, before: new Map() });
+  }
+
   set(name: string, value: string | undefined): void {
+    this.#open.at(-1)?.before.getOrInsert(name, this.values.get(name));
     if (!value || value.length > LONGEST_VALUE) this.values.delete(name);
     else this.values.set(name, value);
   }

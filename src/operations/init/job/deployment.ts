@@ -8,16 +8,27 @@ import type { Call } from '../../../support/shell/calls.ts';
 import { enclosing } from '../../../support/shell/script.ts';
 import { scriptWordIn, SOURCES } from '../../../support/shell/started.ts';
 import { type DockerCall, dockerCallsIn, valuesOf } from '../../../pipeline/scripts/docker-call.ts';
+import { listOuterVariables } from '../../../pipeline/backup/job/unmet.ts';
 import { listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';
 
 const isLiteral = (word: string): boolean => !word.includes('$');
 const theOnly = <T>(all: readonly T[]): T | undefined => (new Set(all).size === 1 ? all[0] : undefined);
 
-/** @param job scripts, and services, which are ignored */
-export const listScriptCalls = (job: readonly string[], project: string): Call[] =>
-  job
+/** @param job scripts, and services, which are ignored @returns their calls, and the variables without which they can't work */
+export function readScripts(
+  job: readonly string[],
+  project: string,
+): { readonly calls: Call[]; readonly needed: string[] } {
+  const scripts = job
     .filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile())
-    .flatMap((one) => listHostCalls({ file: resolve(one), text: readTextSync(one), project }));
+    .map((one) => ({ file: resolve(one), text: readTextSync(one), project }));
+  return {
+    calls: scripts.flatMap(listHostCalls),
+    needed: scripts
+      .flatMap(({ text }) => listOuterVariables(text, []))
+      .flatMap(({ name, isRequired, isForTool }) => (isRequired || isForTool ? name : [])),
+  };
+}
 
 /** Returns undefined if the calls work with both, or some need one and some the other. */
 export const findKind = (calls: readonly Call[]): 'project' | 'stack' | undefined =>

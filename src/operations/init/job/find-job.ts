@@ -152,7 +152,7 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
   return {
     service: undefined,
     calls,
-    mounts: findPlacedMounts(script.placed, [stack]),
+    mounts: findPlacedMounts(script.placed, stack.services),
     variables: listOuterVariables(text, calls),
     placed: place.map(([path = '']) => path),
     sourced: calls.flatMap(({ included }) =>

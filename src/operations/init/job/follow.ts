@@ -59,7 +59,7 @@ function apply(
       ? copies.map((one) => (mayMatch(one.at, source) ? { ...one, at: RENAMED } : one))
       : copies;
   const isInOtherBranch = branches.some((one) => !original.branches.includes(one));
-  const isOccasional = original.isOccasional || (isInOtherBranch && !isMove && !isTemporary(original.at));
+  const isOccasional = original.isOccasional || (isInOtherBranch && !isMove);
   return [
     ...(isMove ? copies.filter((one) => !taken.includes(one)) : copies),
     { at: target + original.at.slice(source.length), branches, isOccasional },

@@ -6,15 +6,17 @@ import type { JobCommand, Transfer } from './command.ts';
 import { isInside, type Location, placeLocation } from './locations.ts';
 
 const PREFIX = '@sqlite/';
-const TO_FILE = /(?:\.backup(?:\s+main)?|\bvacuum\s+into)\s+['"]?([^\s'";]+)/i;
+const TO_FILE =
+  /(?:\.backup(?:\s+main)?|\bvacuum\s+into|^\.output|^\.once)\s+(?:'([^']+)'|"([^"]+)"|([^\s;]+))(\s*\|\|)?/im;
 
 export const isSqlite = (origin: Location): boolean => origin.startsWith(PREFIX);
 
 export function readSqlite({ call, view, stdout }: JobCommand): Transfer[] {
   const [file, ...commands] = call.words.slice(1).filter((word) => !/^-|^\.timeout/.test(word));
   const text = commands.join('\n');
-  const [, copy] = TO_FILE.exec(text) ?? [];
-  if (file === undefined || (copy === undefined && !/^\.dump$/m.test(text))) return [];
+  const [, single, double, bare, joined] = TO_FILE.exec(text) ?? [];
+  const copy = single ?? double ?? bare;
+  if (file === undefined || joined || !/\.backup|\bvacuum\s+into|^\.dump$/im.test(text)) return [];
   const source = PREFIX + encodeURIComponent(view.locate(file, call));
   return [{ source, target: copy === undefined ? stdout : view.locate(copy, call) }];
 }
@@ -34,7 +36,11 @@ export function proposeSqlite(
       !taken.includes(name) && !entries.some((one) => one.name === name);
     const name = [place.service.name, place.service.fullName].find(isFree);
     const at = place.path + file.slice(placeLocation(place, stack).length);
-    if (name !== undefined && !at.includes('$')) entries.push({ name, value: { sqlite, at } });
+    if (at.includes('$')) continue;
+    const todo = name
+      ? undefined
+      : `another service that mounts ${place.name}: each has only one restore target`;
+    entries.push({ name: name ?? `TODO-service${entries.length}`, value: { sqlite, at }, todo });
   }
   return entries;
 }

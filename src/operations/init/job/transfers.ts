@@ -35,6 +35,12 @@ export function readTransfers(
   const streams = new Map(calls.map(({ words }) => [words, streamLocation()]));
   const byCaller = Map.groupBy(calls, ({ caller }) => caller?.words);
   const piped = new Set(calls.map(({ pipedFrom }) => pipedFrom?.words));
+  // A block that ends the script with an error is not that of a good night.
+  const failing = new Set<unknown>(
+    calls.flatMap(({ words: [program, code], above: [, block] }) =>
+      program === 'exit' && /^[1-9]/.test(code ?? '') && block?.type === 'CompoundList' ? block : [],
+    ),
+  );
   /** @param outer the streams of the script or function that has the call */
   const read = (call: Call, outer: Partial<Pick<JobCommand, 'stdin' | 'stdout'>>): Transfer[] => {
     for (const { name, value } of call.assignments) values[name] = value;
@@ -49,7 +55,8 @@ export function readTransfers(
         ? outer.stdout
         : view.locate(file, call);
     const inner = byCaller.get(call.words)?.flatMap((one) => read(one, { stdin, stdout }));
-    const branches = call.above.filter(({ type }) => ['If', 'Case', 'AndOr'].includes(type));
+    const branches = call.above.filter(({ type }) => ['If', 'Case', 'AndOr', 'For'].includes(type));
+    if (call.program === 'mv' && failing.has(call.above[1])) return [];
     return [
       ...(inner ?? readCall({ call, view, stack, values, directories, stdin, stdout })),
       ...(target === undefined ? [] : [{ source: stdout, target }]),

@@ -38,7 +38,7 @@ export function blameLab(error: unknown, hasScript: boolean): unknown {
   const { message, node, output = '', exitCode, isOwnOutput } = error;
   const ofManager = hasScript ? limitOfManager(exitCode, output) : undefined;
   // Docker names the image that it lacks, and then the registry that it can't reach.
-  const limit = findLackingImage(output) ? ofManager : (limitOfNetwork(output) ?? ofManager);
+  const limit = (findLackingImage(output) ? ofManager : undefined) ?? limitOfNetwork(output) ?? ofManager;
   if (!limit) return error;
   const { reason, hint } = limit;
   return labFailure(`${reason}, and ${message}`, { code: 'job-needs-more', node, output, isOwnOutput, hint });

@@ -1,7 +1,7 @@
 // A script may know its project by production's path, which `place` gives it. The services' bind mounts have to be there too, with their data.
 import { posix } from 'node:path';
 import type { Node } from '../../../lab/swarm/node/node.ts';
-import type { StackFacts } from '../../../project/compose/facts.ts';
+import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { isOfHost } from '../../../project/mounts/data.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 
@@ -12,18 +12,17 @@ export interface PlacedMount {
   readonly target: string;
 }
 
-export const listBindSources = (stacks: readonly StackFacts[]): string[] =>
-  stacks
-    .flatMap(({ services }) => services)
+export const listBindSources = (services: readonly ServiceFacts[]): string[] =>
+  services
     .flatMap(({ mounts }) => mounts)
     .flatMap(({ kind, source }) => (kind === 'bind' && !isOfHost(source) ? source : []));
 
 /** @param placed directories of this machine, by their path on the manager */
 export function findPlacedMounts(
   placed: Readonly<Record<string, string>>,
-  stacks: readonly StackFacts[],
+  services: readonly ServiceFacts[],
 ): PlacedMount[] {
-  const all = [...new Set(listBindSources(stacks))];
+  const all = [...new Set(listBindSources(services))];
   return Object.entries(placed).flatMap(([path, from]) => {
     const inside = all.filter((source) => path !== from && isWithin(source, from));
     return inside

@@ -10,7 +10,7 @@ import { systemReason } from '../../../support/system-error.ts';
 import type { Node } from '../../../lab/swarm/node/node.ts';
 import { copyFiles, type HostFile } from '../../deploy/host-files.ts';
 import { NO_SERVERS } from '../../deploy/reach.ts';
-import type { Session } from '../../deploy/session.ts';
+import { servicesOf, type Session } from '../../deploy/session.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { orTestFile, testFilesOf } from '../../../project/compose/test-files.ts';
 import type { JobStep } from '../../../project/drill-file/job-fields.ts';
@@ -22,9 +22,9 @@ import { findPlaced } from '../../scripts/placed.ts';
 import { findJobStart, listHostCalls } from './host-calls.ts';
 import type { JobOutput } from './output.ts';
 import { findProjectRoot, listProjectFiles } from './project-files.ts';
-import { findPlacedMounts, listBindSources, mountPlaced, type PlacedMount } from './placed-mounts.ts';
+import { findPlacedMounts, listBindSources, mountPlaced } from './placed-mounts.ts';
 import { registerSecrets } from './secrets.ts';
-import { ARGUMENTS, blameUnmet, listUnmet, type Unmet } from './unmet.ts';
+import { blameUnmet, listUnmet, type Unmet } from './unmet.ts';
 import { fieldPath } from '../../../support/field-path.ts';
 
 type ScriptFields = Extract<JobStep, { run: string }>;
@@ -48,7 +48,8 @@ export interface PlannedScript extends ScriptContext {
   readonly directory: string;
   /** Whether it reads its first argument, and the drill gives it none. */
   readonly lacksArguments: boolean;
-  readonly mounts: readonly PlacedMount[];
+  /** What `place` takes from this machine, by its path on the manager. */
+  readonly placed: Readonly<Record<string, string>>;
   /** @param variables the names of those that it gets */
   readonly listUnmet: (variables: readonly string[]) => Unmet[];
 }
@@ -92,7 +93,7 @@ export async function planScript(
   const paths = [
     ...storage,
     ...Object.keys(fields.place),
-    ...listBindSources(stacks),
+    ...listBindSources(stacks.flatMap(({ services }) => services)),
     ...testFilesOf(stacks).map((one) => one.path),
   ];
   return {
@@ -103,8 +104,15 @@ export async function planScript(
     argv: [...interpreterOf(basename(from), text), path],
     directory: (await findPlaced(start, fields, base)) ?? start,
     lacksArguments: fields.arguments === undefined && readsArgument(text),
-    mounts: findPlacedMounts(placed, stacks),
-    listUnmet: (variables) => listUnmet(text, listHostCalls(script), { base, root: top, variables, paths }),
+    placed,
+    listUnmet: (variables) =>
+      listUnmet(text, listHostCalls(script), {
+        base,
+        root: top,
+        variables,
+        paths,
+        hasArguments: fields.arguments !== undefined,
+      }),
   };
 }
 
@@ -158,8 +166,7 @@ export async function runScript(session: Session, script: PlannedScript, output:
       });
     if (exitCode === 0) return output.requireSuccess(exitCode);
     const failure = output.failure(exitCode, script.lacksArguments ? LACKS_ARGUMENTS : undefined);
-    const unmet = script.listUnmet(Object.keys(variables));
-    throw blameUnmet(failure, script.lacksArguments ? [ARGUMENTS, ...unmet] : unmet);
+    throw blameUnmet(failure, script.listUnmet(Object.keys(variables)));
   });
 }
 
@@ -175,12 +182,12 @@ const variablesOf = ({ env }: Session, { projectName }: ScriptContext): Session[
 /** @returns the paths of the node that the script has to see */
 async function copyToManager(
   session: Session,
-  { fields, base, root, file, storage, envFiles, mounts }: PlannedScript,
+  { fields, base, root, file, storage, envFiles, placed: directories }: PlannedScript,
 ): Promise<string[]> {
   const { swarm, stacks } = session;
   // The services are running on these, so nothing may overwrite them.
   const inUse = [
-    ...listBindSources(stacks),
+    ...listBindSources(servicesOf(session)),
     ...stacks.flatMap(({ secrets, configs }) => [...secrets, ...configs].flatMap((one) => one.file ?? [])),
   ];
   const ofProject =
@@ -198,6 +205,7 @@ async function copyToManager(
   const files = [...ofProject, ...named.map((path) => ({ path, from: path })), ...placed.files, file];
   await registerSecrets(files, Object.values(placed.values));
   const [node] = swarm.nodes as readonly [Node];
+  const mounts = findPlacedMounts(directories, servicesOf(session));
   await mountPlaced(node, mounts);
   const isLive = ({ path }: HostFile): boolean => mounts.some(({ target }) => isWithin(path, target));
   await copyFiles(

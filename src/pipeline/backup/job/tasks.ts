@@ -66,7 +66,7 @@ export async function followLog({ node, id }: ServiceTask, part: 'new' | 'whole'
 interface RunOptions extends Omit<ExecOptions, 'input'> {
   readonly input?: string;
   /** Returns what the command has printed elsewhere. */
-  readonly readRest?: () => Promise<string>;
+  readonly readRest?: (exitCode: number) => Promise<string>;
 }
 
 /** @throws DrillError `backup-job-failed`, a finding */
@@ -83,6 +83,6 @@ export const runInTask = (
       output.follow(node.name, running),
       sendInput(running, input || undefined),
     ]);
-    if (readRest) output.add(await readRest());
+    if (readRest) output.add(await readRest(exitCode));
     output.requireSuccess(exitCode);
   });

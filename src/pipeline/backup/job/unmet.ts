@@ -1,11 +1,12 @@
 // What a script of the host reads, and only production may have: a variable of its crontab, an env file, or another path.
 import { existsSync } from 'node:fs';
 import { posix, relative } from 'node:path';
+import { BACKUP_TOOLS } from '../../../project/compose/roles.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { isFinding, labFailure } from '../../../support/errors.ts';
 import { TRACE } from '../../../support/redaction/job-output.ts';
 import type { Call } from '../../../support/shell/calls.ts';
-import { contains, ShellScript } from '../../../support/shell/script.ts';
+import { contains, enclosing, ShellScript } from '../../../support/shell/script.ts';
 import { dockerCallOf } from '../../scripts/docker-call.ts';
 
 export interface Unmet {
@@ -15,26 +16,36 @@ export interface Unmet {
   readonly hint: string;
 }
 
-export const ARGUMENTS: Unmet = {
+/** Other programs print a usage, too. */
+const argumentsOf = (text: string): Unmet => ({
   word: "the script's arguments",
-  said: /\busage\b|: \$?1: /i,
+  said: new RegExp(
+    String.raw`: \$?1: (?:unbound|parameter)|line \d+: 1: ${/usage/i.test(text) ? String.raw`|^\W*usage:(?! +docker)` : ''}`,
+    'i',
+  ),
   hint: 'add them under `backup`: `arguments: [daily]`',
-};
+});
 
 export interface OuterVariable {
   readonly name: string;
   /** Whether the script ends without it: `${NAME:?}`. */
   readonly isRequired: boolean;
+  /** Whether a backup program gets it as an argument. */
+  readonly isForTool: boolean;
 }
+
+const TOOL = new RegExp(`^(?:${BACKUP_TOOLS})$`);
 
 /** Returns the variables to which neither the script nor a file that it sources gives a value. */
 export function listOuterVariables(text: string, calls: readonly Call[]): OuterVariable[] {
   const script = new ShellScript(text);
-  const reads = script.references().flatMap(({ name, node }) => {
+  const reads = script.references().flatMap(({ name, node, above }) => {
     const { operation } = node.type === 'ParameterExpansion' ? node : { operation: undefined };
     const isRequired = operation?.type === 'Default' && operation.operator.endsWith('?');
     const hasDefault = operation?.type === 'Default' && !isRequired && operation.operand.value !== '';
-    return /^[A-Z][A-Z\d_]+$/.test(name) && !hasDefault ? { name, node, isRequired } : [];
+    const { name: program, args = [] } = enclosing({ above }, 'Command') ?? {};
+    const isForTool = !operation && [program, ...args].some((word) => TOOL.test(word?.text ?? ''));
+    return /^[A-Z][A-Z\d_]+$/.test(name) && !hasDefault ? { name, node, isRequired, isForTool } : [];
   });
   const assigned = new Set([
     ...['HOME', 'PATH', 'PWD', 'USER', 'HOSTNAME'],
@@ -56,7 +67,11 @@ export function listOuterVariables(text: string, calls: readonly Call[]): OuterV
     reads.filter(({ name }) => !assigned.has(name)),
     ({ name }) => name,
   );
-  return [...outer].map(([name, all]) => ({ name, isRequired: all.some((one) => one.isRequired) }));
+  return [...outer].map(([name, all]) => ({
+    name,
+    isRequired: all.some((one) => one.isRequired),
+    isForTool: all.some((one) => one.isForTool),
+  }));
 }
 
 /** The script's container has these, or the script may fill them itself. */
@@ -69,6 +84,7 @@ interface Provided {
   readonly root: string;
   /** The names of the drill's variables. */
   readonly variables: readonly string[];
+  readonly hasArguments: boolean;
   /** The paths that the lab has besides the project's files. */
   readonly paths: readonly string[];
 }
@@ -81,7 +97,9 @@ export function listUnmet(text: string, calls: readonly Call[], provided: Provid
   const had = [
     ...provided.paths,
     ...calls.flatMap(({ program, words, outputs, folder }) =>
-      [...(program === 'mkdir' ? words.slice(1) : []), ...outputs].map((one) => posix.resolve(folder, one)),
+      [...(/^(?:mkdir|tee|touch)$/.test(program) ? words.slice(1) : []), ...outputs].map((one) =>
+        posix.resolve(folder, one),
+      ),
     ),
   ];
   // The paths of a Docker command may be those of a container.
@@ -102,21 +120,21 @@ export function listUnmet(text: string, calls: readonly Call[], provided: Provid
         ? { word, hint: `put a file or directory there: \`place: { ${path}: … }\` under \`backup\`` }
         : [];
     });
-  return [...variables, ...paths];
+  return [...(provided.hasArguments ? [] : [argumentsOf(text)]), ...variables, ...paths];
 }
 
 /** Turns a failed job into a failure of the lab, if its last lines name one of these. */
 export function blameUnmet(error: unknown, unmet: readonly Unmet[]): unknown {
   if (!isFinding(error)) return error;
   const { message, node, output = '', isOwnOutput } = error;
-  const last = output
-    .split(/[\r\n]+/)
-    .filter((line) => !TRACE.test(line))
-    .slice(-LAST_LINES)
-    .join('\n');
-  const named = unmet.find(({ word, said }) =>
-    (said ?? new RegExp(String.raw`(?<![\w/.-])${RegExp.escape(word)}(?![\w/-]|\.\w)`)).test(last),
-  );
+  const lines = output.split(/[\r\n]+/).filter((line) => !TRACE.test(line));
+  // Beside the error of a program, the script's own lines may only be remarks: `WEBHOOK is not set`.
+  const ofPrograms = lines.filter((line) => OF_PROGRAM.test(line));
+  const last = (ofPrograms.length > 0 ? ofPrograms : lines).slice(-LAST_LINES);
+  const named = unmet.find(({ word, said }) => {
+    const pattern = said ?? new RegExp(String.raw`(?<![\w/.-])${RegExp.escape(word)}(?![\w/-]|\.\w)`);
+    return last.some((line) => pattern.test(line));
+  });
   if (!named) return error;
   return labFailure(`the lab does not have ${named.word}, and ${message}`, {
     code: 'job-needs-more',
@@ -128,3 +146,5 @@ export function blameUnmet(error: unknown, unmet: readonly Unmet[]): unknown {
 }
 
 const LAST_LINES = 5;
+const OF_PROGRAM =
+  /^[\w./-]+: (?:line \d+|\d+|error|Got error):|^[a-z/.][\w./-]*: .*(?:No such file|[Cc]annot|denied)|^Error response from daemon|^Fatal: /;

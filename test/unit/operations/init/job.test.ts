@@ -123,6 +123,40 @@ test.for([
   expect(todos).toEqual([]);
 });
 
+test.for([
+  ['F=/out/db.sql; pg_dump >$F; gzip $F && F=$F.gz; aws s3 cp $F s3://shop/', 's3://shop', '/db.sql.gz'],
+  ['F=/out/a; while :; do F=/out/db.sql; pg_dump >$F; done', '/mnt/nas', '/db.sql'],
+  ['die() { mv /out/db.sql /out/failed.sql; exit 1; }; pg_dump >/out/db.sql || die', '/mnt/nas', '/db.sql'],
+  ['TO=/out/a; rare() { TO=/out/b; }; if late; then rare; fi; pg_dump >$TO/db.sql', '/mnt/nas/a', '/db.sql'],
+  [
+    'save() { case $1 in db) pg_dump >/out/$1.sql ;; *) ls ;; esac; }; save x; save db',
+    '/mnt/nas',
+    '/db.sql',
+  ],
+  [
+    'keep() { cp /tmp/db.sql /out/$1/; }; pg_dump >/tmp/db.sql; keep a; late && keep b',
+    '/mnt/nas/a',
+    '/db.sql',
+  ],
+  [
+    'pg_dump >/tmp/db.sql; for to in a b; do due || continue; cp /tmp/db.sql /out/$to/; done',
+    '/mnt/nas/a',
+    '/db.sql',
+  ],
+  [
+    'up() { [ -z "$S3" ] && return; aws s3 sync /out s3://a; }; pg_dump >/out/db.sql; up',
+    '/mnt/nas',
+    '/db.sql',
+  ],
+  [': "${S3:=s3://a}"; pg_dump >/out/db.sql; [ -n "$S3" ] && aws s3 sync /out $S3', 's3://a', '/db.sql'],
+  ['. /etc/own; pg_dump >/out/db.sql; [ -n "$S3" ] && aws s3 sync /out s3://a', 's3://a', '/db.sql'],
+] as const)('takes the branches of a usual run of %s', async ([script, directory, postgres]) => {
+  expect((await inSidecar(script)).drill).toMatchObject({
+    from: { directory },
+    restore: { db: { postgres } },
+  });
+});
+
 test('follows the data through the containers that a script of the host uses', async () => {
   const { drill, todos } = await onHost(`
     docker exec shop_db pg_dumpall --globals-only >/srv/backup/roles.sql
@@ -186,6 +220,7 @@ test.for([
     `sqlite3 /data/uploads/app.db ".backup '/tmp/app.db'"; gzip -c /tmp/app.db >/out/app-$(date +%F).db.gz`,
     '/app-*.db.gz',
   ],
+  [`sqlite3 /data/uploads/app.db ".output '/out/the app.sql'" .dump >>/out/log`, '/the app.sql'],
   ['sqlite3 -readonly /data/uploads/app.db .dump >/out/app.sql', '/app.sql'],
   [`sqlite3 /data/uploads/app.db "VACUUM INTO '/out/app.db'"`, '/app.db'],
 ] as const)('restores the SQLite database of %s', async ([script, sqlite]) => {
@@ -376,6 +411,12 @@ test('writes no path for a bind mount that begins with an unset variable', async
   expect(Object.keys(restore as object)).toEqual(['db', 'TODO-data/uploads']);
 });
 
+test('lists the mounts inside a mounted project directory that the job does not save', async () => {
+  const services = { db: DB, web: { image: 'web', volumes: ['.:/app', './uploads:/app/uploads'] } };
+  const { restore } = await inClone(DUMPS, { services });
+  expect(Object.keys(restore as object)).toEqual(['db', './', './uploads']);
+});
+
 test('takes no service for a sidecar because its project is called backup', async () => {
   const services = { db: DB, web: { build: '.' } };
   expect(await inClone(DUMPS, { name: 'backup', services }, { Dockerfile: 'FROM web' })).not.toHaveProperty(
@@ -437,6 +478,13 @@ test.for<[string, object, Record<string, string>, object, string?]>([
     { services: { db: DB, web: { image: 'web:${TAG}' } } },
     { '.env.example': 'TAG=' },
     { 'env-files': { '../.env': ['../.env.example', { TAG: 'TODO-value' }] } },
+  ],
+  [
+    'a question for what the example leaves empty, if the dump needs it',
+    {},
+    { '.env.example': 'DB_HOST=\nWEBHOOK=' },
+    { 'env-files': { '../.env': ['../.env.example', { DB_HOST: 'TODO-value' }] } },
+    '. ./.env; docker compose exec db pg_dump -h "$DB_HOST"; [ -z "$WEBHOOK" ] || curl "$WEBHOOK"',
   ],
   [
     'the example in place of a file that git ignores',

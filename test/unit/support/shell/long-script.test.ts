@@ -18,3 +18,11 @@ test('stops following functions and loops that multiply the calls, or call thems
   expect(calls.length).toBeLessThan(30_000);
   expect(calls.at(-1)?.program).toBe('sync');
 });
+
+test.for([
+  [3000, ''],
+  [40, '"$@" "$@"'],
+] as const)('stops following a chain of %i functions with the arguments %s', ([length, args]) => {
+  const chain = Array.from({ length }, (_, at) => `f${at}() { f${at + 1} ${args}; }`);
+  expect(listCalls(`${chain.join('\n')}\nf0 a; sync`, '/', { asRun: true }).at(-1)?.program).toBe('sync');
+});

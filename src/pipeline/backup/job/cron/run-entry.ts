@@ -45,7 +45,7 @@ export async function runCronEntry(
 }
 
 /** An entry sends its errors to the log of the container, or to a file. @returns what reads those of this run */
-async function followOutput(task: ServiceTask, line: string): Promise<() => Promise<string>> {
+async function followOutput(task: ServiceTask, line: string): Promise<(exitCode: number) => Promise<string>> {
   const log = await followLog(task);
   const [, operator, file] =
     /([&2]>>?|>>?(?=\s*\S+\s+2>&1))\s*(\/(?!dev\/|proc\/)[\w./-]+)(?:\s|$)/.exec(line) ?? [];
@@ -56,7 +56,11 @@ async function followOutput(task: ServiceTask, line: string): Promise<() => Prom
       user: '0',
     }).catch(() => '');
   const before = operator?.endsWith('>>') ? Number(await inFile('wc -c <"$0"')) : 0;
-  return async () => (await inFile('tail -c "+$1" "$0" | tail -n 200', String(before + 1))) || log.read();
+  // After `pg_dump >all.sql 2>&1`, the file is the dump.
+  const isLog = (operator !== '>' && operator !== '&>') || /\blogs?\b/.test(file);
+  return async (exitCode) =>
+    ((isLog || exitCode !== 0) && (await inFile('tail -c "+$1" "$0" | tail -n 200', String(before + 1)))) ||
+    log.read();
 }
 
 /** An entrypoint may install packages before it starts cron. */

@@ -43,6 +43,12 @@ test.for([
   });
 });
 
+test("is inconclusive if a sidecar can't pull an image", () => {
+  expect(fail(`Unable to find image 'alpine:3' locally\n${NO_REGISTRY}`, 125, false)).toMatchObject({
+    blame: 'lab',
+  });
+});
+
 test('is inconclusive after exit code 0 only if a package that it could not install was needed', () => {
   const succeed = (printed: string) => () => {
     const output = new JobOutput('the job');
