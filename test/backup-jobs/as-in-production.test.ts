@@ -50,7 +50,7 @@ const DRILLS = {
   ],
   loop: [
     'stack',
-    loop(`sh /save.sh; python3 -c '${PING}'`),
+    loop(`sh /save.sh; python3 -c '${PING}'; sleep 61`),
     { backup: { in: 'backup' }, pings: ['monitor.example'], disaster: ['total-loss', 'noticed-late'] },
   ],
   'loop-that-fails': [

@@ -170,7 +170,11 @@ export class CallReader {
       inputs: filesOf(/^<$/),
       outputs: filesOf(/^&?>[>|]?$/),
       documents: redirects.flatMap((one) =>
-        one.type === 'HereDoc' ? one.body.text : one.type === 'HereString' ? (one.target?.value ?? []) : [],
+        one.type === 'HereDoc'
+          ? scope.expand({ text: one.body.text, value: one.body.text, parts: one.body.parts })
+          : one.type === 'HereString' && one.target
+            ? scope.expand(one.target)
+            : [],
       ),
       folder: scope.folder,
       isInFunction: outer?.isInFunction === true || enclosing(located, 'Function') !== undefined,

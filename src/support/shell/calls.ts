@@ -23,7 +23,7 @@ export interface Call {
   /** The files of `<`, and those of `>` and `>>`. */
   readonly inputs: readonly string[];
   readonly outputs: readonly string[];
-  /** The texts of `<<` and `<<<`, as they are written. */
+  /** The texts of `<<` and `<<<`. */
   readonly documents: readonly string[];
   /** The working directory, as far as `cd` with a known path says. */
   readonly folder: string;

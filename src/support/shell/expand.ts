@@ -14,7 +14,10 @@ export interface Expansion {
 }
 
 /** Patterns and braces stay as they are, and the result is not split at blanks. */
-export function expandWord({ text, value, parts }: Word, expansion: Expansion): string {
+export function expandWord(
+  { text, value, parts }: Pick<Word, 'text' | 'value' | 'parts'>,
+  expansion: Expansion,
+): string {
   const expanded = parts ? expandParts(parts, expansion) : value;
   const home = /^~(?:\/|$)/.test(text) ? expansion.lookUp('HOME') : undefined;
   return home === undefined ? expanded : home + expanded.slice(1);

@@ -91,7 +91,7 @@ export class Scope {
     return expanded === UNKNOWN ? [`$${variable}`] : expanded.trim().split(/\s+/);
   }
 
-  expand(word: Word): string {
+  expand(word: Pick<Word, 'text' | 'value' | 'parts'>): string {
     return expandWord(word, {
       lookUp: (name) => this.#lookUp(name),
       otherwise: (part) => this.#work(part) ?? UNKNOWN,

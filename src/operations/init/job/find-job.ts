@@ -27,6 +27,8 @@ export interface JobStep {
   /** Undefined for a script on the manager. */
   readonly service: ServiceFacts | undefined;
   readonly calls: readonly Call[];
+  /** Of a script on the manager. */
+  readonly text: string;
   /** The files of this machine that a script on the manager runs or sources. */
   readonly sourced: readonly string[];
   /** The keys of its `place`. */
@@ -97,6 +99,7 @@ function inService(service: ServiceFacts, stack: StackFacts, script?: string): J
   const own = {
     service,
     calls: listCallsIn(service, stack),
+    text: '',
     sourced: [],
     placed: [],
     mounts: [],
@@ -152,6 +155,7 @@ async function onManager(file: string, { stack, project, base }: Context): Promi
   return {
     service: undefined,
     calls,
+    text,
     mounts: findPlacedMounts(script.placed, stack.services),
     variables: listOuterVariables(text, calls),
     placed: place.map(([path = '']) => path),

@@ -1,7 +1,8 @@
 // Follows each dump and volume through the commands of a backup job, to learn where its backup will have them.
 import { posix, relative } from 'node:path';
 import { isCalledEncrypted } from '../../../support/file-extensions.ts';
-import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { readTextSync } from '../../../support/read-text.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
 import { parseAddress } from '../../../project/drill-file/address.ts';
 import { type DataPlace, findData } from '../../../project/mounts/data.ts';
 import { readArchive } from '../../../pipeline/locate/search/archive.ts';
@@ -71,7 +72,11 @@ export function readJobSources(steps: readonly JobStep[], stack: StackFacts, bas
   const saved = all.length > 0 ? splitStores(ends) : readSidecars(steps, places, stack);
   const stores = [...new Map([...saved.values()].flat().map(({ store }) => [store.at, store])).values()];
   const [first] = stores;
-  const toFrom = ({ field, at }: Store): object => ({ [field]: inDrill(at, stack, base) });
+  const written = [
+    ...steps.map(({ text }) => text),
+    ...stack.files.map((file) => readTextSync(hereOf(stack, file))),
+  ];
+  const toFrom = ({ field, at }: Store): object => ({ [field]: inDrill(at, stack, base, written) });
   const ownFrom = (path: string): object | undefined => {
     const own = [...saved.values()].flat().find((one) => one.path === path.replace(/(?<=.)\/$/, ''));
     return own && own.store.at !== first?.at ? toFrom(own.store) : undefined;
@@ -180,12 +185,18 @@ function readSidecars(
   return new Map([...dumps, ...files]);
 }
 
-/** Returns the address as `from` has it. One with a password, or that the lab can't serve, is left to the user. */
-function inDrill(at: Location, stack: StackFacts, base: string): string {
+/**
+ * Returns the address as `from` has it. One with a password, or that the lab can't serve, is left to the user.
+ * @param written the texts of the scripts and compose files
+ */
+function inDrill(at: Location, stack: StackFacts, base: string, written: readonly string[]): string {
   for (const { name } of stack.volumes) {
     const root = placeLocation({ kind: 'volume', name }, stack);
     if (isInside(at, root)) return name + at.slice(root.length);
   }
   if (/\$|TODO-/.test(at) || !parseAddress(at)) return 'TODO-address';
-  return at.startsWith('/') && isInside(at, posix.dirname(base)) ? relative(base, at) || '.' : at;
+  const [project, above] = [posix.dirname(base), posix.dirname(posix.dirname(base))];
+  // `$ROOT/../backups` is another path in each checkout.
+  const isBeside = isInside(at, above) && !written.some((text) => text.includes(above));
+  return isInside(at, project) || isBeside ? relative(base, at) || '.' : at;
 }

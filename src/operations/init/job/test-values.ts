@@ -35,7 +35,7 @@ export const isPassword = (name: string): boolean =>
 export const testValueOf = (name: string): string | undefined =>
   isPassword(name)
     ? TEST_PASSWORD
-    : /(?:^|_)(?:SECRET|TOKEN|KEY|KEY_BASE|KEY_ID)$/.test(name)
+    : /(?:^|_)(?:SECRET|TOKEN|SALT|KEYS?|KEY_BASE|KEY_ID)$/.test(name)
       ? TEST_KEY
       : undefined;
 

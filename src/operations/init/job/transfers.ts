@@ -70,8 +70,8 @@ function readCall(context: JobCommand): Transfer[] {
   const docker = dockerCallOf(call);
   if (docker?.verb === 'cp')
     return readCopy(context, docker.operands, (word) => view.locateCopied(word, call));
-  // Only from the host: a script in a container may start that container again.
-  if ((docker?.verb === 'exec' || docker?.verb === 'run') && view.isHost) {
+  // Only one step: a script in that container may start the container again.
+  if ((docker?.verb === 'exec' || docker?.verb === 'run') && !view.isStarted) {
     const inner = View.ofDocker(docker, call, view);
     const [image = '', ...command] = docker.operands;
     // The image restic/restic has its program as the entrypoint.
@@ -220,7 +220,9 @@ function readSnapshot(context: JobCommand, tool: 'restic' | 'borg'): Transfer[] 
   const repository = repositoryLocation(tool, view.locate(address, call));
   const [name = 'stdin'] = optionOf(call, '--stdin-filename', '--stdin-name');
   const target = repository + posix.join('/', name);
-  if (stdin !== undefined) return [{ source: stdin, target }];
+  const [input] = call.words.includes('--stdin') || words.includes('-') ? call.inputs : [];
+  const source = input === undefined ? stdin : view.locate(input, call);
+  if (source !== undefined) return [{ source, target }];
   const command = call.words.slice(end + 1);
   if (call.words.some((word) => /^--(?:stdin|content)-from-command$/.test(word)))
     return readTransfers(

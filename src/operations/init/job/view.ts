@@ -17,12 +17,15 @@ interface Container {
   readonly mounts: readonly Mount[];
   readonly environment: Readonly<Record<string, string>>;
   readonly workingDirectory?: string | undefined;
+  readonly isStarted?: boolean;
 }
 
 export class View {
   readonly service: ServiceFacts | undefined;
   readonly environment: Readonly<Record<string, string>>;
   readonly workingDirectory: string;
+  /** Whether a Docker command of the job has led here. */
+  readonly isStarted: boolean;
   readonly #stack: StackFacts;
   readonly #name: string | undefined;
   /** The innermost first. */
@@ -34,6 +37,7 @@ export class View {
     this.#name = container.name;
     this.#mounts = (container.mounts ?? []).toSorted((a, b) => b.target.length - a.target.length);
     this.service = container.service;
+    this.isStarted = container.isStarted ?? false;
     this.environment = container.environment ?? {};
     this.workingDirectory = container.workingDirectory ?? '/';
   }
@@ -58,22 +62,21 @@ export class View {
       const source = volume
         ? placeLocation({ kind: 'volume', name: volume.name }, stack)
         : /^[./]/.test(from)
-          ? outer.locate(from, call)
+          ? outer.#name === undefined
+            ? outer.locate(from, call)
+            : from
           : containerLocation(from, '');
       return target === undefined ? [] : { source, target: posix.resolve('/', target) };
     });
     const set = valuesOf(docker, '-e', '--env').flatMap((one) => [/^(\w+)=(.*)/s.exec(one)?.slice(1) ?? []]);
     return new View(stack, {
       name: service?.name ?? name,
+      isStarted: true,
       service,
       mounts: [...given, ...[service ?? [], borrowed].flat().flatMap((one) => mountsOf(one, stack))],
       environment: { ...service?.environment, ...Object.fromEntries(set.filter(({ length }) => length > 0)) },
       workingDirectory: valuesOf(docker, '-w', '--workdir')[0],
     });
-  }
-
-  get isHost(): boolean {
-    return this.#name === undefined;
   }
 
   /** @param word a path or a remote address, as this call has it */

@@ -61,8 +61,12 @@ export async function awaitFirstSleep(loop: Loop): Promise<void> {
     requirePackages(`the service ${service.name}`, await (await followLog(task, 'whole')).read());
 }
 
-/** Ends its sleep, and waits for the next one. @throws DrillError `backup-job-failed`, a finding */
-export async function runRound(loop: Loop): Promise<void> {
+/** Ends so many sleeps in turn, and waits for the next one. @throws DrillError `backup-job-failed`, a finding */
+export async function runRound(loop: Loop, sleeps: number): Promise<void> {
+  for (let ended = 0; ended < sleeps; ended++) await wake(loop);
+}
+
+async function wake(loop: Loop): Promise<void> {
   using crashes = await watchCrashes(loop);
   const asleep = await awaitSleep(loop, { crashes, allowed: 1 });
   const allowed = crashes.all.length;

@@ -18,6 +18,7 @@ import { findService } from '../../../project/mounts/lookup.ts';
 import { locateSources, nodePathsOf } from '../storage/locations.ts';
 import { registerEnvFiles } from './env-values.ts';
 import { isOneShot, runByCron, runInService } from './in-service.ts';
+import { countLongSleeps } from './long-sleeps.ts';
 import { awaitFirstSleep, runRound } from './loop.ts';
 import { JobOutput } from './output.ts';
 import { planScript, runScript, type ScriptContext } from './script.ts';
@@ -71,7 +72,7 @@ export async function planJob(
       steps.push({
         title: `the backup job in the service "${service.name}"`,
         timeout,
-        ...planIn(service, fields),
+        ...planIn(service, fields, stacks),
       });
     }
   }
@@ -82,11 +83,15 @@ export async function planJob(
 function planIn(
   service: ServiceFacts,
   { cron, command }: Extract<JobStep, { in: string }>,
+  stacks: readonly StackFacts[],
 ): Pick<PlannedStep, 'run' | 'loop'> {
   if (cron !== undefined)
     return { run: (session, output) => runByCron(session, service, { cron, command }, output) };
-  if (command === undefined && !isOneShot(service))
-    return { run: (session, output) => runRound({ session, service, output }), loop: service };
+  if (command === undefined && !isOneShot(service)) {
+    const own = stacks.find(({ services }) => services.includes(service));
+    const sleeps = own ? countLongSleeps(service, own) : 1;
+    return { run: (session, output) => runRound({ session, service, output }, sleeps), loop: service };
+  }
   const typed = command === undefined ? undefined : typedCommand(command);
   return { run: (session, output) => runInService(session, service, typed, output) };
 }

@@ -53,6 +53,10 @@ test.for([
     [{ restic: 'sftp:me@nas:/r' }, '/db.sql', '/uploads'],
   ],
   [
+    'pg_dump >/tmp/x; restic -r /out backup --stdin --stdin-filename db.sql </tmp/x; restic -r /out backup /data',
+    [{ restic: '/mnt/nas' }, '/db.sql', '/data/uploads'],
+  ],
+  [
     'pg_dump -Fc --file /tmp/db.dump; borg create ssh://me@nas/./shop::{now} /tmp/db.dump /data/uploads',
     [{ borg: 'ssh://me@nas/./shop' }, '/tmp/db.dump', '/data/uploads'],
   ],
@@ -150,6 +154,7 @@ test.for([
   ],
   [': "${S3:=s3://a}"; pg_dump >/out/db.sql; [ -n "$S3" ] && aws s3 sync /out $S3', 's3://a', '/db.sql'],
   ['. /etc/own; pg_dump >/out/db.sql; [ -n "$S3" ] && aws s3 sync /out s3://a', 's3://a', '/db.sql'],
+  ["docker exec shop_db sh -c 'exec pg_dump' >/out/db.sql", '/mnt/nas', '/db.sql'],
 ] as const)('takes the branches of a usual run of %s', async ([script, directory, postgres]) => {
   expect((await inSidecar(script)).drill).toMatchObject({
     from: { directory },
@@ -195,6 +200,18 @@ test.for([
   expect(drill['backup']).toEqual({ in: 'backup', ...fields });
   expect(drill['restore']).toMatchObject({ db: { postgres: '/db.sql' } });
   expect(text).not.toContain('hidden');
+});
+
+test('names the entry of a crontab that the entrypoint writes, with the schedule from a variable', async () => {
+  const command = [
+    'sh',
+    '-c',
+    'cat >/etc/crontabs/root <<END\n$${WHEN:-0 2 * * *} sh /job.sh\nEND\ncrond -f',
+  ];
+  await write('other.sh', '#!/bin/sh');
+  const volumes = [...SIDECAR.volumes, './other.sh:/other.sh'];
+  const { drill } = await inSidecar('pg_dump >/out/db.sql', { command, volumes });
+  expect(drill['backup']).toEqual({ in: 'backup', cron: '/job.sh' });
 });
 
 test('lists the hosts that the job pings, without their secret, a container or an upload', async () => {
@@ -415,6 +432,11 @@ test('lists the mounts inside a mounted project directory that the job does not 
   const services = { db: DB, web: { image: 'web', volumes: ['.:/app', './uploads:/app/uploads'] } };
   const { restore } = await inClone(DUMPS, { services });
   expect(Object.keys(restore as object)).toEqual(['db', './', './uploads']);
+});
+
+test('writes a relative path for a directory beside the project', async () => {
+  const { from } = await inClone('docker compose exec db pg_dump >"$(dirname "$0")/../dumps/db.sql"');
+  expect(from).toEqual({ directory: '../../dumps' });
 });
 
 test('takes no service for a sidecar because its project is called backup', async () => {
