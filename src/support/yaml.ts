@@ -1,5 +1,6 @@
 // Reads YAML, also with a schema: a mistake is named with its line, with what was expected and what came.
 import {
+  Alias,
   Document,
   isAlias,
   isCollection,
@@ -11,6 +12,7 @@ import {
   LineCounter,
   type Pair,
   parseDocument,
+  Scalar,
   visit,
   type YAMLParseError,
 } from 'yaml';
@@ -232,6 +234,15 @@ function findPosition(tree: YamlTree, issue: Issue): Position {
 }
 
 const describe = ({ line, col }: Position): string => `line ${line}, column ${col}`;
+
+/** Returns values for `yamlLine`: `&name text` for the first line that has the text, and `*name` for the others. */
+export const shareText = (
+  name: string,
+  text: string,
+): { readonly anchored: Scalar; readonly alias: Alias } => ({
+  anchored: Object.assign(new Scalar(text), { anchor: name }),
+  alias: new Alias(name),
+});
 
 /** Returns one line: `name: value`, or `- value` for a list of one. What is inside of the value is in braces. */
 export function yamlLine(entry: Readonly<Record<string, unknown>> | readonly [unknown]): string {

@@ -1,7 +1,8 @@
 // Finds where a runbook fetches the backup, and the packages of the programs that it calls.
 import { isComplete } from '../../support/shell/script.ts';
 import { parseAddress } from '../../project/drill-file/address.ts';
-import { type Call, listCalls, optionOf } from '../../support/shell/calls.ts';
+import type { Call } from '../../support/shell/call.ts';
+import { listCalls, optionOf } from '../../support/shell/calls.ts';
 import { remotesOf } from '../../pipeline/restore/runbook/remote-call.ts';
 
 export interface Fetched {

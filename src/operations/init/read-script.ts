@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import { isCalledZip, isTar, plainNameOf } from '../../support/file-extensions.ts';
 import { isWithin } from '../../project/mounts/project.ts';
-import { type Call, listCalls, optionOf, OWN_FOLDER } from '../../support/shell/calls.ts';
+import type { Call } from '../../support/shell/call.ts';
+import { listCalls, optionOf, OWN_FOLDER } from '../../support/shell/calls.ts';
 import {
   composeFilesOf,
   deploysStack,

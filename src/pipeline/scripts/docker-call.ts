@@ -1,5 +1,5 @@
 // Splits a call of `docker` or `docker compose` into its subcommand, options and operands.
-import type { Call } from '../../support/shell/calls.ts';
+import type { Call } from '../../support/shell/call.ts';
 
 export interface DockerCall {
   readonly isCompose: boolean;

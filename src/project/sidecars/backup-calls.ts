@@ -1,7 +1,7 @@
 // Tells whether the calls that a container starts make or prune backups.
 import { posix } from 'node:path';
 import { programsOfAll } from '../../databases/all.ts';
-import type { Call } from '../../support/shell/calls.ts';
+import type { Call } from '../../support/shell/call.ts';
 import { BACKUP_TOOLS } from '../compose/roles.ts';
 import { isWithin } from '../mounts/project.ts';
 import type { Container } from './container.ts';

@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import type { CompoundList, SyntaxNode } from 'unbash';
 import { commandLine } from '../../support/program/shell.ts';
-import { type Call, type CallOptions, listCalls } from '../../support/shell/calls.ts';
+import type { Call, CallOptions } from '../../support/shell/call.ts';
+import { listCalls } from '../../support/shell/calls.ts';
 import { scriptWordIn } from '../../support/shell/started.ts';
 import { enclosing } from '../../support/shell/script.ts';
 import { BACKUP_TOOLS } from '../compose/roles.ts';

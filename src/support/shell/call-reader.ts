@@ -1,7 +1,7 @@
 // Walks through the commands of a script for `listCalls`, and into the scripts, functions and loops that they lead to.
 import { posix } from 'node:path';
 import type { Command, For, SyntaxNode, Word } from 'unbash';
-import type { Call, CallOptions } from './calls.ts';
+import type { Call, CallOptions } from './call.ts';
 import { branchesOf, isLeftOut, returnsEarly } from './conditions.ts';
 import { isArgument, Scope } from './scope.ts';
 import { enclosing, type Located, nameOf, ShellScript } from './script.ts';

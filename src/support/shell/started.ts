@@ -1,6 +1,6 @@
 // What a command starts in turn: the program behind `sudo` and its like, a script, or commands for another shell.
 import { posix } from 'node:path';
-import type { Call } from './calls.ts';
+import type { Call } from './call.ts';
 
 /** These run the command that follows their options. */
 export const WRAPPERS = /^(?:sudo|doas|env|exec|command|nice|ionice|nohup|time|timeout)$/;

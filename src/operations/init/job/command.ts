@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { SyntaxNode } from 'unbash';
 import type { StackFacts } from '../../../project/compose/facts.ts';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { type Location, unknownLocation } from './locations.ts';
 import type { View } from './view.ts';
 

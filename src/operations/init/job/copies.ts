@@ -1,6 +1,6 @@
 // Reads where cp, mv, rsync, scp, `docker cp` and the clients of object stores put files.
 import { posix } from 'node:path';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { addressesIn } from '../fetched.ts';
 import type { JobCommand, Transfer } from './command.ts';
 import { type Location, UNKNOWN_ADDRESS } from './locations.ts';

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { readTextSync } from '../../../support/read-text.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { enclosing } from '../../../support/shell/script.ts';
 import { scriptWordIn, SOURCES } from '../../../support/shell/started.ts';
 import { type DockerCall, dockerCallsIn, valuesOf } from '../../../pipeline/scripts/docker-call.ts';

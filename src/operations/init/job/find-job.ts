@@ -11,7 +11,7 @@ import { containerOf } from '../../../project/sidecars/of-stacks.ts';
 import { listStartedCalls } from '../../../project/sidecars/started-calls.ts';
 import { mountedFilesOf, readIfText } from '../../../project/sidecars/mounted-files.ts';
 import { isOneShot } from '../../../pipeline/backup/job/in-service.ts';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { findPlacedMounts, type PlacedMount } from '../../../pipeline/backup/job/placed-mounts.ts';
 import { listOuterVariables, type OuterVariable } from '../../../pipeline/backup/job/unmet.ts';
 import { findHere, listHostCalls } from '../../../pipeline/backup/job/host-calls.ts';

@@ -72,7 +72,7 @@ const mayMatch = (location: Location, pattern: Location): boolean =>
   new RegExp(
     `^${pattern
       .split(/\$\?|\*/)
-      .map(RegExp.escape)
+      .map((part) => RegExp.escape(part))
       .join('[^/]*')}$`,
   ).test(location);
 

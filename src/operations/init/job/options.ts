@@ -1,6 +1,6 @@
 // Splits the arguments of the programs that move a backup's data. An option that is not listed may change where the data ends up.
 import { parseArgs } from 'node:util';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 
 const COMPRESSORS =
   'c d f k l n q t v T= p= o= best fast force keep quiet rm rsyncable stdout test threads= ultra verbose';

@@ -1,7 +1,8 @@
 // Finds the hosts to which a job reports.
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import { Pings } from '../../../project/drill-file/job-fields.ts';
-import { type Call, optionOf } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
+import { optionOf } from '../../../support/shell/calls.ts';
 
 /** A name without a dot is one of a container. */
 const ADDRESS = /^(?:--url=)?https?:\/\/(?:[^@/]*@)?([\w-]+(?:\.[\w-]+)+(?::\d+)?)(?:[/?]|$)/;

@@ -4,7 +4,7 @@ import { findBackupCall } from '../../../project/sidecars/backup-calls.ts';
 import type { Container } from '../../../project/sidecars/container.ts';
 import { PERIODIC } from '../../../project/sidecars/crontab.ts';
 import { listCronCommands, listStartedCalls, startsCron } from '../../../project/sidecars/started-calls.ts';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { scriptWordIn, SOURCES } from '../../../support/shell/started.ts';
 
 export interface CronJob {

@@ -6,7 +6,8 @@ import { backupReason } from '../../../project/compose/roles.ts';
 import { readFile } from '../../../project/sidecars/container.ts';
 import { mountedFilesOf } from '../../../project/sidecars/mounted-files.ts';
 import { containerOf } from '../../../project/sidecars/of-stacks.ts';
-import { type Call, listCalls } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
+import { listCalls } from '../../../support/shell/calls.ts';
 import { SOURCES } from '../../../support/shell/started.ts';
 import { interpreterOf } from '../../../pipeline/scripts/interpreter.ts';
 

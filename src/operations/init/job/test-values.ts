@@ -17,7 +17,8 @@ import {
   passwordFileIn,
   type RepositoryTool,
 } from '../../../pipeline/backup/storage/password.ts';
-import { type Call, optionOf } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
+import { optionOf } from '../../../support/shell/calls.ts';
 import type { Entry } from '../drill-text.ts';
 import type { JobStep } from './find-job.ts';
 

@@ -1,5 +1,5 @@
 // Proposes the restore targets that a backup job does not save. Whether that is on purpose is one question for all of them.
-import { Alias, Scalar } from 'yaml';
+import { shareText } from '../../../support/yaml.ts';
 import { dataStoreOf, runsSql } from '../../../databases/recognise.ts';
 import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { isFilledByTool } from '../../../project/drill-file/is-about.ts';
@@ -8,7 +8,6 @@ import type { PlaceWithoutEntry } from '../../../pipeline/locate/origins/sort.ts
 import type { Choices } from '../choices.ts';
 import type { Entry } from '../drill-text.ts';
 
-const ANCHOR = 'unsaved';
 const EACH = { value: 'each', note: '(ask about each one)' };
 
 /**
@@ -40,10 +39,10 @@ export function proposeUnsaved(places: readonly PlaceWithoutEntry[], choices: Ch
     otherwise: [EACH],
   });
   if (value === EACH.value) return undefined;
-  const reason = Object.assign(new Scalar(value), { anchor: ANCHOR });
+  const { anchored, alias } = shareText('unsaved', value);
   return places.map(({ isCommitted }, index) => ({
     name: names[index] as string,
-    value: { [isCommitted ? 'project' : 'empty']: index === 0 ? reason : new Alias(ANCHOR) },
+    value: { [isCommitted ? 'project' : 'empty']: index === 0 ? anchored : alias },
     ...(index === 0 && {
       todo,
       comment: 'not in the backup: `empty` starts without data, and `project` with the files from git',

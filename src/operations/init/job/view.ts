@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { type DockerCall, valuesOf } from '../../../pipeline/scripts/docker-call.ts';
 import { containerLocation, type Location, placeLocation } from './locations.ts';
 

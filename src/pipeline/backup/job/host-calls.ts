@@ -4,7 +4,8 @@ import type { StackFacts } from '../../../project/compose/facts.ts';
 import { orTestFile } from '../../../project/compose/test-files.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { readIfText } from '../../../project/sidecars/mounted-files.ts';
-import { type Call, listCalls } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
+import { listCalls } from '../../../support/shell/calls.ts';
 import { findStartFolder, foldersUpTo } from '../../scripts/start-folder.ts';
 
 interface HostScript {

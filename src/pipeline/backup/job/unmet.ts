@@ -5,7 +5,7 @@ import { BACKUP_TOOLS } from '../../../project/compose/roles.ts';
 import { isWithin } from '../../../project/mounts/project.ts';
 import { isFinding, labFailure } from '../../../support/errors.ts';
 import { TRACE } from '../../../support/redaction/job-output.ts';
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 import { contains, enclosing, ShellScript } from '../../../support/shell/script.ts';
 import { dockerCallOf } from '../../scripts/docker-call.ts';
 

@@ -11,7 +11,8 @@ import { readComposeProject } from '../../../project/compose/project/read-projec
 import { placeholdersOf, readStack } from '../../../project/compose/read-stack.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { withCalledScripts } from './called-scripts.ts';
-import { type Call, listCalls, OWN_FOLDER } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
+import { listCalls, OWN_FOLDER } from '../../../support/shell/calls.ts';
 import {
   composeFilesOf,
   deploysStack,

@@ -7,7 +7,8 @@ import { isWithin } from '../../../project/mounts/project.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';
 import type { BackupDrill } from '../../../project/drill-file/definition.ts';
 import { readBroughtAlong } from '../../scripts/brought-along.ts';
-import { type Call, listCalls, optionOf } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
+import { listCalls, optionOf } from '../../../support/shell/calls.ts';
 import {
   composeFilesOf,
   deploysStack,

@@ -1,5 +1,5 @@
 // Reads the host, port and path from a call of ssh, scp, sftp or rsync.
-import type { Call } from '../../../support/shell/calls.ts';
+import type { Call } from '../../../support/shell/call.ts';
 
 export interface Remote {
   /** `backup` or `root@backup`. */
