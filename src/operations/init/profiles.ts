@@ -12,6 +12,21 @@ export const ALL_PROFILES = { COMPOSE_PROFILES: '*' };
 const profilesOf = ({ name }: ServiceFacts, { project }: StackFacts): string[] =>
   listOf(fieldsOf(fieldsOf(project?.config.services)[name]).profiles).map(textOf);
 
+/** Returns the inactive profile of a service that Docker restarts, and that is thus no job for `docker compose run`. */
+export function findLastingProfile(service: ServiceFacts, stack: StackFacts): string | undefined {
+  const { restart } = fieldsOf(fieldsOf(stack.project?.config.services)[service.name]);
+  const isLasting = service.replicas === 0 && ['always', 'unless-stopped'].includes(textOf(restart));
+  return isLasting ? profilesOf(service, stack)[0] : undefined;
+}
+
+/** Returns these lines of `env`, with further profiles. */
+export function addProfiles(values: readonly Entry[], profiles: readonly string[]): readonly Entry[] {
+  if (profiles.length === 0) return values;
+  const chosen = values.find(({ name }) => name === 'COMPOSE_PROFILES');
+  const value = [...profiles, ...(chosen ? [String(chosen.value)] : [])].join(',');
+  return [{ ...chosen, name: 'COMPOSE_PROFILES', value }, ...values.filter((one) => one !== chosen)];
+}
+
 /** Whether the project names profiles, and nothing has selected one. */
 export const hasUnselectedProfiles = (stack: StackFacts): boolean =>
   stack.project !== undefined &&

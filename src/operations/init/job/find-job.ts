@@ -19,6 +19,7 @@ import { findPackages } from '../fetched.ts';
 import { findRunbook } from '../find-runbook.ts';
 import { Choices } from '../choices.ts';
 import type { Entry } from '../drill-text.ts';
+import { findLastingProfile } from '../profiles.ts';
 import { isSecretPath } from '../runbook.ts';
 import { findCronJobs, runsCron, sleepsInLoop } from './scheduled.ts';
 import { findJobCommands, listCallsIn } from './service-commands.ts';
@@ -36,6 +37,8 @@ export interface JobStep {
   readonly mounts: readonly PlacedMount[];
   /** The variables that a script on the manager takes from outside. */
   readonly variables: readonly OuterVariable[];
+  /** The profile that the drill has to start, for a sidecar that keeps running. */
+  readonly profile?: string | undefined;
   /** Its value in `backup`. */
   readonly entry: Entry;
 }
@@ -96,7 +99,11 @@ export function findJobService(
 /** @param script its path in the container, if the user has named it */
 function inService(service: ServiceFacts, stack: StackFacts, script?: string): JobStep {
   const { name } = service;
+  const container = containerOf(service, stack);
+  const profile =
+    sleepsInLoop(container) || runsCron(container) ? findLastingProfile(service, stack) : undefined;
   const own = {
+    profile,
     service,
     calls: listCallsIn(service, stack),
     text: '',
@@ -105,9 +112,12 @@ function inService(service: ServiceFacts, stack: StackFacts, script?: string): J
     mounts: [],
     variables: [],
   };
-  if (isOneShot(service) && (script === undefined || own.calls.some(({ included }) => included === script)))
+  if (
+    isOneShot(service) &&
+    profile === undefined &&
+    (script === undefined || own.calls.some(({ included }) => included === script))
+  )
     return { ...own, entry: { value: { in: name } } };
-  const container = containerOf(service, stack);
   const jobs = findCronJobs(container, script);
   const [job] = jobs;
   if (job && jobs.length === 1 && !job.fields.cron.startsWith('TODO'))

@@ -10,6 +10,7 @@ import { nameInDrill } from '../../../pipeline/locate/origins/missing-entries.ts
 import type { Choices } from '../choices.ts';
 import { DrillText } from '../drill-text.ts';
 import { proposeLeftOut } from '../leave-out-entries.ts';
+import { addProfiles } from '../profiles.ts';
 import { findMissingEntries } from '../project-entries.ts';
 import { addSubject, addVariables, type ProposeOptions } from '../propose.ts';
 import { proposeRestore } from '../restore-entries.ts';
@@ -56,7 +57,14 @@ export async function proposeJobDrill(whole: StackFacts, options: JobOptions, ch
   addVariables(text, stack, {
     ...options,
     variables: variables.filter(({ name }) => !given.some((one) => one.name === name)),
-    values: [...(options.values ?? []), ...given, ...(password.variable ? [password.variable] : [])],
+    values: [
+      ...addProfiles(
+        options.values ?? [],
+        steps.flatMap(({ profile }) => profile ?? []),
+      ),
+      ...given,
+      ...(password.variable ? [password.variable] : []),
+    ],
   });
   text.addAll('secrets', await proposeValues(stack.secrets, stack));
   text.addAll('configs', await proposeValues(stack.configs, stack));

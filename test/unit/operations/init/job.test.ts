@@ -439,6 +439,16 @@ test('writes a relative path for a directory beside the project', async () => {
   expect(from).toEqual({ directory: '../../dumps' });
 });
 
+test.for([
+  ['always', { COMPOSE_PROFILES: 'nightly' }],
+  ['no', undefined],
+] as const)('starts the profile of a loop with restart: %s', async ([restart, env]) => {
+  const command = ['sh', '/job.sh'];
+  const backup = { image: 'tools', restart, command, profiles: ['nightly'], volumes: ['./job.sh:/job.sh'] };
+  const drill = await inClone('while :; do pg_dump; sleep 1d; done', { services: { db: DB, backup } });
+  expect({ backup: drill['backup'], env: drill['env'] }).toEqual({ backup: { in: 'backup' }, env });
+});
+
 test('takes no service for a sidecar because its project is called backup', async () => {
   const services = { db: DB, web: { build: '.' } };
   expect(await inClone(DUMPS, { name: 'backup', services }, { Dockerfile: 'FROM web' })).not.toHaveProperty(
