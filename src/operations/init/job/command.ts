@@ -11,8 +11,8 @@ export interface Transfer {
   readonly source: Location;
   readonly target: Location;
   readonly isMove?: boolean;
-  /** The branches that its command is in. */
-  readonly branches?: readonly SyntaxNode[];
+  /** As its call has them. */
+  readonly above?: readonly SyntaxNode[];
 }
 
 export interface JobCommand {

@@ -16,7 +16,7 @@ export const isArchive = (path: string): boolean => isTar(path) || isCalledZip(p
 interface Copy {
   readonly at: Location;
   /** Those of the command that has made it. */
-  readonly branches: readonly SyntaxNode[];
+  readonly above: readonly SyntaxNode[];
   /** Whether it may be missing although its original is there, as a weekly copy is. */
   readonly isOccasional: boolean;
 }
@@ -32,9 +32,9 @@ export function follow(
 ): Location[] {
   const isComputed = (location: Location): boolean =>
     computed.some((one) => isInside(location.replaceAll(/\$\w+/g, '$?'), one));
-  const ends = transfers.flatMap(({ source, target, branches = [] }, index) => {
+  const ends = transfers.flatMap(({ source, target, above = [] }, index) => {
     if (!isInside(origin, source)) return [];
-    const first = { at: target + origin.slice(source.length), branches, isOccasional: false };
+    const first = { at: target + origin.slice(source.length), above, isOccasional: false };
     const copies = transfers.slice(index + 1).reduce(apply, [first]);
     const end = chooseCopy(
       copies.filter((one) => !isTemporary(one.at) || (one === copies.at(-1) && isComputed(one.at))),
@@ -47,10 +47,7 @@ export function follow(
   return [...new Set(ends)];
 }
 
-function apply(
-  copies: readonly Copy[],
-  { source, target, isMove, branches = [] }: Transfer,
-): readonly Copy[] {
+function apply(copies: readonly Copy[], { source, target, isMove, above = [] }: Transfer): readonly Copy[] {
   const taken = copies.filter(({ at }) => isInside(at, source));
   // A script that copies a directory into itself would double them each time.
   const original = taken.findLast(({ isOccasional }) => !isOccasional) ?? taken.at(-1);
@@ -58,13 +55,19 @@ function apply(
     return isMove && !isTemporary(target)
       ? copies.map((one) => (mayMatch(one.at, source) ? { ...one, at: RENAMED } : one))
       : copies;
-  const isInOtherBranch = branches.some((one) => !original.branches.includes(one));
+  const isInOtherBranch = above.some(
+    (one, at) => mayLeaveOut(one, above[at - 1]) && !original.above.includes(one),
+  );
   const isOccasional = original.isOccasional || (isInOtherBranch && !isMove);
   return [
     ...(isMove ? copies.filter((one) => !taken.includes(one)) : copies),
-    { at: target + original.at.slice(source.length), branches, isOccasional },
+    { at: target + original.at.slice(source.length), above, isOccasional },
   ];
 }
+
+/** @param inner the part of the node that has the command. The test of an `if` always runs */
+const mayLeaveOut = (node: SyntaxNode, inner: SyntaxNode | undefined): boolean =>
+  node.type === 'If' ? inner !== node.clause : ['Case', 'AndOr', 'For'].includes(node.type);
 
 const RENAMED = unknownLocation('the job renames or compresses files that it finds by a pattern');
 

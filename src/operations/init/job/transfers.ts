@@ -56,12 +56,11 @@ export function readTransfers(
         ? outer.stdout
         : view.locate(file, call);
     const inner = byCaller.get(call.words)?.flatMap((one) => read(one, { stdin, stdout }));
-    const branches = call.above.filter(({ type }) => ['If', 'Case', 'AndOr', 'For'].includes(type));
     if (call.program === 'mv' && failing.has(call.above[1])) return [];
     return [
       ...(inner ?? readCall({ call, view, stack, values, directories, stdin, stdout })),
       ...(target === undefined ? [] : [{ source: stdout, target }]),
-    ].map((one) => ({ branches, ...one }));
+    ].map((one) => ({ above: call.above, ...one }));
   };
   return (byCaller.get(undefined) ?? []).flatMap((call) => read(call, output ? { stdout: output } : {}));
 }
@@ -200,7 +199,7 @@ function readZip(context: JobCommand): Transfer[] {
 
 /** What the job always deletes is no backup: a program that is not known here has uploaded it. */
 function readRemoval({ call, view }: JobCommand): Transfer[] {
-  if (call.above.some(({ type }) => ['If', 'Case', 'AndOr', 'For', 'Function'].includes(type))) return [];
+  if (call.above.some(({ type }) => ['If', 'Case', 'AndOr', 'For'].includes(type))) return [];
   return readArguments(call)
     .operands.filter((word) => !posix.basename(word).startsWith('$'))
     .map((word) => ({ source: view.locate(word, call), target: streamLocation(), isMove: true }));

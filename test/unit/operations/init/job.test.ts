@@ -155,6 +155,12 @@ test.for([
   [': "${S3:=s3://a}"; pg_dump >/out/db.sql; [ -n "$S3" ] && aws s3 sync /out $S3', 's3://a', '/db.sql'],
   ['. /etc/own; pg_dump >/out/db.sql; [ -n "$S3" ] && aws s3 sync /out s3://a', 's3://a', '/db.sql'],
   ["docker exec shop_db sh -c 'exec pg_dump' >/out/db.sql", '/mnt/nas', '/db.sql'],
+  ['pg_dump >/out/.new; if ! gzip -c /out/.new >/out/db.gz; then exit 1; fi', '/mnt/nas', '/db.gz'],
+  [
+    'save() { pg_dump >/out/.new; test -s /out/.new && cp /out/.new /out/db.sql; rm /out/.new; }; save',
+    '/mnt/nas',
+    '/db.sql',
+  ],
 ] as const)('takes the branches of a usual run of %s', async ([script, directory, postgres]) => {
   expect((await inSidecar(script)).drill).toMatchObject({
     from: { directory },
