@@ -1,4 +1,5 @@
 // A script that knows its project by production's path finds the services' bind mounts there, with their data.
+// One that lies among the backups is there, too.
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { createJobProject } from '../support/job-project.ts';
@@ -49,3 +50,30 @@ docker run --rm -v /opt/live/photos:/in -v /mnt/nas:/out python:3.13-slim tar -c
   expect(all).toMatch(/^inconclusive: lacking: the lab does not have \/etc\/shop\/token/m);
   expect(all).toContain('`place: { /etc/shop/token: … }`');
 });
+
+test(
+  'has the scripts that a project keeps beside its backups, and none of those backups',
+  needs('root'),
+  async () => {
+    const volumes = ['data:/data', './dumps:/dumps'];
+    const web = { image: 'python:3.13-slim', init: true, command: 'sleep infinity', volumes };
+    await write('beside.yml', { services: { web }, volumes: { data: {} } });
+    await write('dumps/old.tar', 'of this machine');
+    await write('dumps/save.sh', 'test ! -e /dumps/old.tar && tar -cf /dumps/new.tar -C /data .');
+    await write('drills/beside.drill.yml', {
+      compose: '../beside.yml',
+      seed: [{ in: 'web', command: 'echo 1 >/data/order' }],
+      backup: { in: 'web', command: 'sh /dumps/save.sh' },
+      from: { directory: '../dumps' },
+      'copied-away': 'a NAS pulls it',
+      nights: 1,
+      restore: { data: { files: '/new.tar/' } },
+    });
+    const { exitCode, all } = await execa(process.execPath, [MAIN, 'run', 'beside'], {
+      cwd: home,
+      reject: false,
+      all: true,
+    });
+    expect(exitCode, all).toBe(0);
+  },
+);

@@ -7,6 +7,8 @@ import type { Scope } from '../../support/scope.ts';
 import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../lab/swarm/swarm.ts';
 import type { Before } from '../../pipeline/verify/application/services/seen.ts';
+import { listScriptsIn } from '../../pipeline/backup/job/project-files.ts';
+import { copyFiles } from '../../pipeline/deploy/host-files.ts';
 import { provideSleep } from '../../pipeline/backup/job/loop.ts';
 import type { Ping } from '../../pipeline/backup/storage/pings.ts';
 import { withSystemTrust } from '../../pipeline/restore/runbook/servers/reach.ts';
@@ -53,6 +55,8 @@ export async function deploySeeded(
   const plain = { ...ofStacks, swarm, ofProject, addedVolumes: addedVolumes(targets) };
   await putFoldersOnDisk(plain);
   const storage = await openStorage(plain, drill.storage);
+  const scripts = await listScriptsIn(drill.storage.paths, drill.read.base);
+  if (scripts.length > 0) await Promise.all(swarm.nodes.map((node) => copyFiles(node, scripts)));
   reportFact({ event: 'adapted', differences: storage.differences });
   const { services, loops } = drill.job;
   const reach = withSystemTrust(drill.storage.pings.length > 0 ? services : [], storage.reach);

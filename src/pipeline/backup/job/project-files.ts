@@ -40,3 +40,12 @@ export async function listProjectFiles(root: string, except: readonly string[]):
       : [];
   });
 }
+
+/** The storage starts without this machine's backups, but a project may keep its scripts beside them. @param storage absolute paths */
+export async function listScriptsIn(storage: readonly string[], base: string): Promise<HostFile[]> {
+  const root = await findProjectRoot(base);
+  const inside = storage.filter((path) => root !== undefined && isWithin(path, root) && existsSync(path));
+  if (root === undefined || inside.length === 0) return [];
+  const files = await listProjectFiles(root, []);
+  return files.filter(({ path }) => path.endsWith('.sh') && inside.some((one) => isWithin(path, one)));
+}
