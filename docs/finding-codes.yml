@@ -1134,7 +1134,7 @@ files-smaller-than-production:
 first-night-only:
   - subject: db
     text: "the backup job works only once: after its second night, the newest backup of db still has the data of the first night"
-    advice: Check that the job replaces an existing file (`gzip -f`), that it stops at an error (`set -e`), and that its retention rule keeps the newest backup of each part
+    advice: "Check that the job replaces an existing file (`gzip -f`), that it stops at an error (`set -e`), and that its retention rule keeps the newest backup of each part. If it is meant to skip most days, add `nights: 1` to the drill file"
 folder-gone:
   - subject: uploads
     params:

@@ -22,7 +22,7 @@ export const found = defineFindings({
   'first-night-only': ({ subject }: { subject: string }) => ({
     text: `the backup job works only once: after its second night, the newest backup of ${subject} still has the data of the first night`,
     advice:
-      'Check that the job replaces an existing file (`gzip -f`), that it stops at an error (`set -e`), and that its retention rule keeps the newest backup of each part',
+      'Check that the job replaces an existing file (`gzip -f`), that it stops at an error (`set -e`), and that its retention rule keeps the newest backup of each part. If it is meant to skip most days, add `nights: 1` to the drill file',
   }),
   'changes-not-backed-up': ({ subject, lacks }: { subject: string; lacks: 'new' | 'changed' }) => ({
     text: `the backup job skips ${lacks} files: the second night's backup of ${subject} lacks a ${lacks} marker`,
