@@ -50,9 +50,8 @@ function readCopy(words: readonly string[], context: string, workingDirectory: s
   const patterns = words.slice(0, -1).map((word) => join('.', word));
   return globSync(patterns, { cwd: context }).flatMap((name) => {
     const source = join(context, name);
-    if (statSync(source, { throwIfNoEntry: false })?.isDirectory())
-      return mountedFrom(source, target, readLocal);
-    if (posix.basename(target) === basename(name) && !destination.endsWith('/'))
+    const keepsName = posix.basename(target) === basename(name) && !destination.endsWith('/');
+    if (keepsName || statSync(source, { throwIfNoEntry: false })?.isDirectory())
       return mountedFrom(source, target, readLocal);
     // Without a slash, only the base image says whether the destination is a directory.
     const targets = [

@@ -51,7 +51,8 @@ export function findJobStart(script: HostScript): string {
       storage.some((one) => isWithin(posix.resolve(folder, word.replace(/:.*/s, '')), one)),
     );
   const all = foldersUpTo(dirname(file), root);
-  const fitting = storage.length > 0 ? all.filter((one) => listFrom(one, script).some(namesStorage)) : [];
+  const hasChoice = storage.length > 0 && all.length > 1;
+  const fitting = hasChoice ? all.filter((one) => listFrom(one, script).some(namesStorage)) : [];
   return findStartFolder(text, fitting.length > 0 ? fitting : all, project) ?? dirname(file);
 }
 

@@ -4,10 +4,9 @@ import { labFailure } from '../../../support/errors.ts';
 import { asSettings, type TypedCommand } from '../../../support/program/typed-command.ts';
 import type { Session } from '../../deploy/session.ts';
 import { type CronStep, runCronEntry } from './cron/run-entry.ts';
-import { requirePackages } from './lab-limits.ts';
 import { runOneShot } from './one-shot.ts';
 import type { JobOutput } from './output.ts';
-import { awaitTasks, followLog, runInTask } from './tasks.ts';
+import { awaitTasks, requireStartedWithPackages, runInTask } from './tasks.ts';
 
 /** @param command undefined for the service's own @throws DrillError `backup-job-failed`, a finding */
 export async function runInService(
@@ -36,7 +35,7 @@ export async function runByCron(
       hint: 'Read its log in the report. If it installs packages when it starts, install them in its image instead: the lab has no internet access.',
     });
   for (const task of tasks) {
-    requirePackages(`the service ${service.name}`, await (await followLog(task, 'whole')).read());
+    await requireStartedWithPackages(task, service);
     await runCronEntry(session, task, step, output);
   }
 }

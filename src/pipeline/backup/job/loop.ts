@@ -14,8 +14,7 @@ import { type Answer, waitUntil } from '../../../support/poll.ts';
 import { copyFiles } from '../../deploy/host-files.ts';
 import { type Reach, withFilesFor } from '../../deploy/reach.ts';
 import type { Session } from '../../deploy/session.ts';
-import { awaitTasks, followLog, type Log, LONGEST_WAIT } from './tasks.ts';
-import { requirePackages } from './lab-limits.ts';
+import { awaitTasks, followLog, type Log, LONGEST_WAIT, requireStartedWithPackages } from './tasks.ts';
 import type { JobOutput } from './output.ts';
 
 const ON_NODE = '/var/lib/swarm-drill-sleep';
@@ -58,7 +57,7 @@ export async function awaitFirstSleep(loop: Loop): Promise<void> {
     for (const { Id, State } of await listOfService(engine, service.fullName))
       if (State === 'exited') await engine.containers.start(Id);
   for (const { task } of await awaitSleep(loop, { crashes, allowed: 1 }))
-    requirePackages(`the service ${service.name}`, await (await followLog(task, 'whole')).read());
+    await requireStartedWithPackages(task, service);
 }
 
 /** Ends so many sleeps in turn, and waits for the next one. @throws DrillError `backup-job-failed`, a finding */

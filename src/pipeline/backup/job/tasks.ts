@@ -7,6 +7,7 @@ import type { ServiceFacts } from '../../../project/compose/facts.ts';
 import { minutes, seconds } from '../../../support/clock.ts';
 import { waitUntil } from '../../../support/poll.ts';
 import type { Session } from '../../deploy/session.ts';
+import { requirePackages } from './lab-limits.ts';
 import type { JobOutput } from './output.ts';
 
 /** The step's own timeout ends the wait earlier. */
@@ -61,6 +62,12 @@ export async function followLog({ node, id }: ServiceTask, part: 'new' | 'whole'
   const read = (): Promise<string> => node.engine.containers.logs(id).catch(() => '');
   const { length } = part === 'new' ? await read() : '';
   return { read: async () => (await read()).slice(length) };
+}
+
+/** @throws as `requirePackages` */
+export async function requireStartedWithPackages(task: ServiceTask, { name }: ServiceFacts): Promise<void> {
+  const log = await followLog(task, 'whole');
+  requirePackages(`the service ${name}`, await log.read());
 }
 
 interface RunOptions extends Omit<ExecOptions, 'input'> {

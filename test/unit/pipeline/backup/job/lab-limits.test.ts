@@ -4,7 +4,7 @@ import { blameLab } from '../../../../../src/pipeline/backup/job/lab-limits.ts';
 import { JobOutput } from '../../../../../src/pipeline/backup/job/output.ts';
 import { showPing } from '../../../../../src/pipeline/backup/storage/pings.ts';
 
-const NO_REGISTRY = 'Error response from daemon: Get "https://registry.example/v2/": lookup registry.example';
+const NO_REGISTRY = 'Error response from daemon: Get "https://example.com/v2/": lookup example.com';
 
 function fail(printed: string, exitCode: number, hasScript: boolean): unknown {
   const output = new JobOutput('the job');
